@@ -16,7 +16,7 @@ import java.util.SortedSet;
 
 /**
  * Builds the cluster metadata changes that record each step of one attempt to promote or fail over a mirror
- * ({@link MirrorChangeOverCore}). Does no I/O.
+ * ({@link MirrorChangeOver}). Does no I/O.
  *
  * @param isStored true if the metadata can store the attempt's id and current step, which needs metadata version 6. If
  *     false, only each topic's mirroring state is changed, with one command per topic
@@ -36,41 +36,37 @@ record ChangeOverMetadataBuilder(String mirror, long id, int broker, boolean isS
     }
 
     /** {@code newlyFrozen} is added to the stored topics. */
-    MirrorChangeOverEffect.Submit step(
+    List<MirrorChange> step(
             Step step, long replacedAttempt, Collection<TopicId> topics, SortedSet<String> newlyFrozen) {
         if (isStored) {
-            return submit(new MirrorChange.TakeStep(
+            return List.of(new MirrorChange.TakeStep(
                     mirror,
                     replacedAttempt,
                     new MirrorProgress.Attempt(id, broker, step, List.copyOf(topics), newlyFrozen)));
         }
         TopicLink.State state = step == Step.STOPPING ? TopicLink.State.STOPPING : TopicLink.State.MIRRORING;
-        return new MirrorChangeOverEffect.Submit(topics.stream()
+        return topics.stream()
                 .<MirrorChange>map(topic -> new MirrorChange.Advance(topic, state, List.of()))
-                .toList());
+                .toList();
     }
 
-    MirrorChangeOverEffect.Submit complete(
+    List<MirrorChange> complete(
             TopicLink.State state,
             SortedMap<TopicId, List<Long>> ends,
             boolean endsMirror,
             SortedMap<TopicId, List<Long>> sourceEnds) {
         if (isStored) {
-            return submit(new MirrorChange.Complete(mirror, id, state, ends, endsMirror, sourceEnds));
+            return List.of(new MirrorChange.Complete(mirror, id, state, ends, endsMirror, sourceEnds));
         }
         List<MirrorChange> changes = new ArrayList<>();
         ends.forEach((topic, offsets) -> changes.add(new MirrorChange.Advance(topic, state, offsets)));
         if (endsMirror) {
             changes.add(new MirrorChange.Switch(mirror, Mirror.State.ENDED));
         }
-        return new MirrorChangeOverEffect.Submit(changes);
+        return changes;
     }
 
-    MirrorChangeOverEffect.Submit undone() {
-        return isStored ? submit(new MirrorChange.Undone(mirror, id)) : new MirrorChangeOverEffect.Submit(List.of());
-    }
-
-    private static MirrorChangeOverEffect.Submit submit(MirrorChange change) {
-        return new MirrorChangeOverEffect.Submit(List.of(change));
+    List<MirrorChange> undone() {
+        return isStored ? List.of(new MirrorChange.Undone(mirror, id)) : List.of();
     }
 }

@@ -20,7 +20,7 @@ final class MirrorSourceQuiescenceCheck {
     private long movedAtMs;
 
     /** Returns why the topics are not idle yet (recent writes, or an open transaction), or empty once they are. */
-    Optional<String> check(MirrorChangeOverEvent.EndsRead source, long nowMs) {
+    Optional<String> check(ChangeOverActions.SourceEnds source, long nowMs) {
         if (!source.highWatermarks().equals(ends)) {
             lastMoved = differing(source.highWatermarks(), ends);
             movedAtMs = nowMs;

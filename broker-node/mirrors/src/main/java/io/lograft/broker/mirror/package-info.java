@@ -5,8 +5,8 @@
  * must stop. {@link io.lograft.broker.mirror.MirrorTopicPlan} decides which topics are created or changed, and
  * {@link io.lograft.broker.mirror.MirrorOffsetCommitPolicy} which offsets are committed, once
  * {@link io.lograft.broker.mirror.MirrorOffsetBarrier} lets them pass.
- * {@link io.lograft.broker.mirror.MirrorChangeOverCore} makes the topics writable, and
- * {@link io.lograft.broker.mirror.MirrorChangeOverUndoCore} cleans up if it fails or its broker dies.
+ * {@link io.lograft.broker.mirror.MirrorChangeOver} makes the topics writable, and
+ * {@link io.lograft.broker.mirror.MirrorChangeOverUndo} cleans up if it fails or its broker dies.
  * {@link io.lograft.broker.mirror.MirrorHoldPlanner} decides which records the copied offsets keep, and
  * {@link io.lograft.broker.mirror.MirrorReversalPlan} what the way back gives up.
  * {@link io.lograft.broker.mirror.SourceClusterClient} is the port to the source. Package {@code mirror.runtime} is the

@@ -7,10 +7,10 @@ import static io.lograft.metadata.command.TopicLink.State.MIRRORING;
 import static io.lograft.metadata.command.TopicLink.State.PROMOTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
+import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
@@ -18,7 +18,6 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -28,14 +27,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class MirrorChangeOverTest {
-    private static final Predicate<MirrorChangeOverEffect> WATCHING = MirrorChangeOverEffect.ReadEnds.class::isInstance;
+    private static final Action WATCHING = Action.SOURCE_ENDS;
 
     private final ModelChangeOver model = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+
+    @AfterEach
+    void endRuns() {
+        ModelChangeOver.endRuns();
+    }
 
     @Test
     void aPromotionThatIsKilledAfterAnyStepIsWholeOrUndone() {
@@ -64,7 +68,7 @@ final class MirrorChangeOverTest {
         lost.sourceEnd = 3 * OffsetGaps.STEP;
         lost.change(new MirrorChange.CopyGaps(lost.link("b").topic(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
 
-        ModelChangeOver.Run run = lost.failOver().until(MirrorChangeOverTest::completes);
+        ModelChangeOver.Run run = lost.failOver().until(Action.COMPLETE);
         assertThat(lost.schemaJumpCount).as("one more than the source has made").isEqualTo(2);
         assertThat(floor(lost)).isZero();
 
@@ -89,8 +93,8 @@ final class MirrorChangeOverTest {
             ModelChangeOver held = new ModelChangeOver(MetadataVersion.LATEST);
             held.change(new MirrorChange.MoveHolds(
                     held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
-            Run run = held.promote().until(MirrorChangeOverEffect.ReadStarts.class::isInstance);
-            run.until(MirrorChangeOverEffect.Wait.class::isInstance);
+            Run run = held.promote().until(Action.LOCAL_STARTS);
+            run.until(Action.SLEEP);
             held.start = start;
 
             assertThat(run.notes())
@@ -108,8 +112,8 @@ final class MirrorChangeOverTest {
         held.change(new MirrorChange.MoveHolds(
                 held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
         held.pauseDeletions();
-        Run run = held.promote().until(MirrorChangeOverEffect.ReadStarts.class::isInstance);
-        run.on(run.act());
+        Run run = held.promote().until(Action.LOCAL_STARTS);
+        run.step();
         held.start = 5;
 
         assertThat(run.notes())
@@ -162,7 +166,7 @@ final class MirrorChangeOverTest {
     void anUndoThatIsKilledAfterAnyStepIsRepeated() {
         killAfterEachStep(
                 abandoned -> {
-                    abandoned.promote().until(MirrorChangeOverTest::completes);
+                    abandoned.promote().until(Action.COMPLETE);
                     return abandoned.undo();
                 },
                 (killed, step) -> {
@@ -186,13 +190,12 @@ final class MirrorChangeOverTest {
             ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
             Run run = fresh.promote();
             for (int step = 1; step < lost && !run.isOver(); step++) {
-                run.on(run.act());
+                run.step();
             }
             if (run.isOver()) {
                 return;
             }
-            var unused = run.act();
-            run.on(new MirrorChangeOverEvent.Failed(new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, "lost")));
+            run.stepWithLostAnswer();
 
             assertThat(run.notes()).isEmpty();
             assertThat(fresh.states()).as("answer " + lost).containsOnly(PROMOTED);
@@ -227,13 +230,13 @@ final class MirrorChangeOverTest {
         model.isSourceDown = true;
         assertThat(run.failure()).hasMessageContaining("may still have read.only=true at the source: a, b");
         assertThat(model.states()).containsOnly(MIRRORING);
-        assertThat(MirrorChangeOverUndoCore.isDueAt(FuzzedBroker.SELF, model.progress(), model.image()))
+        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.SELF, model.progress(), model.image()))
                 .isTrue();
-        assertThat(MirrorChangeOverUndoCore.isDueAt(FuzzedBroker.OTHER, model.progress(), model.image()))
+        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.OTHER, model.progress(), model.image()))
                 .isFalse();
         assertThat(model.change(new MirrorChange.Remove(MIRROR)).isOk()).isFalse();
 
-        Run undo = model.undo().until(MirrorChangeOverEffect.Wait.class::isInstance);
+        Run undo = model.undo().until(Action.SLEEP);
         model.isSourceDown = false;
         assertThat(undo.notes()).isEmpty();
         assertUndone(model, "at the end");
@@ -250,7 +253,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aCompletionWithoutAnAnswerLeavesTheSourceFrozen() {
-        Run run = model.promote().until(MirrorChangeOverTest::completes);
+        Run run = model.promote().until(Action.COMPLETE);
         model.isQuorumDown = true;
 
         assertThat(run.failure())
@@ -261,7 +264,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aPausedBrokerCannotCompleteWhatWasUndone() {
-        Run paused = model.promote().until(MirrorChangeOverTest::completes);
+        Run paused = model.promote().until(Action.COMPLETE);
         model.recover();
 
         assertThat(paused.failure()).hasMessageContaining("has taken over");
@@ -270,7 +273,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aPausedBrokerRemovesTheFreezeThatItMakesTooLate() {
-        Run paused = model.promote().until(MirrorChangeOverEffect.SetReadOnly.class::isInstance);
+        Run paused = model.promote().until(Action.SET_READ_ONLY);
         model.recover();
 
         assertThat(paused.failure()).hasMessageContaining("has taken over");
@@ -288,20 +291,20 @@ final class MirrorChangeOverTest {
 
     @Test
     void aPromotionFailsIfTheSourceChangesWhileTheCopyStops() {
-        Run written = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+        Run written = model.promote().until(Action.COPY_OFFSETS);
         model.sourceEnd++;
         assertThat(written.failure()).hasMessageContaining("producers still write");
         assertUndone(model, "after a write");
 
         model.sourceEnd--;
-        Run thawed = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+        Run thawed = model.promote().until(Action.COPY_OFFSETS);
         model.frozen.remove("b");
         assertThat(thawed.failure()).hasMessageContaining("read.only was removed from b");
     }
 
     @Test
     void aResumeDuringAPromotionUndoesIt() {
-        Run run = model.promote().until(MirrorChangeOverTest::completes);
+        Run run = model.promote().until(Action.COMPLETE);
         model.change(new MirrorChange.Switch(MIRROR, Mirror.State.RUNNING));
 
         assertThat(run.failure()).hasMessageContaining("changed by another command");
@@ -320,7 +323,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aTopicThatStaysMirroredIsThawedAfterAnotherIsPromoted() {
-        model.promote().until(MirrorChangeOverTest::completes);
+        model.promote().until(Action.COMPLETE);
         assertThat(model.promote("a").notes()).isEmpty();
         model.recover();
 
@@ -374,25 +377,20 @@ final class MirrorChangeOverTest {
         assertThat(old.mirrorState()).isEqualTo(Mirror.State.ENDED);
     }
 
-    private static boolean completes(MirrorChangeOverEffect effect) {
-        return effect instanceof MirrorChangeOverEffect.Submit(List<MirrorChange> changes)
-                && changes.getFirst() instanceof MirrorChange.Complete;
-    }
-
-    /** The run dies when an effect is carried out, and the core has not heard of it. */
+    /** The run dies when an action is carried out, and the procedure has not heard of it. */
     private static void killAfterEachStep(
             Function<ModelChangeOver, Run> start, BiConsumer<ModelChangeOver, String> check) {
         for (int last = 1; ; last++) {
             ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
             Run run = start.apply(fresh);
             for (int step = 1; step < last && !run.isOver(); step++) {
-                run.on(run.act());
+                run.step();
             }
             if (run.isOver()) {
                 assertThat(last).isGreaterThan(3);
                 return;
             }
-            var unused = run.act();
+            run.act();
             check.accept(fresh, "step " + last);
         }
     }

@@ -3,9 +3,11 @@ package io.lograft.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class MirrorOffsetSyncPhaseTest {
@@ -13,12 +15,17 @@ final class MirrorOffsetSyncPhaseTest {
     private final List<PartitionId> read =
             List.of(new PartitionId(model.link("a").topic(), 0));
 
+    @AfterEach
+    void endRuns() {
+        ModelChangeOver.endRuns();
+    }
+
     @Test
     void theRegularCopyGivesWayToTheLastOneOfAPromotion() {
         assertThatCode(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
                 .doesNotThrowAnyException();
 
-        var unused = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+        var unused = model.promote().until(Action.COPY_OFFSETS);
 
         assertThatThrownBy(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
                 .hasMessageContaining("has stopped their topics");

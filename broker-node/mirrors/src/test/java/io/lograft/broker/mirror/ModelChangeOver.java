@@ -1,9 +1,14 @@
 package io.lograft.broker.mirror;
 
+import static io.lograft.broker.concurrent.Task.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.mirror.MirrorChangeOverEvent.Access;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -15,6 +20,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -26,7 +32,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A mirror of the topics "a" and "b", on the real rules of the metadata, with a source and leaders in memory. */
 final class ModelChangeOver {
@@ -34,6 +43,7 @@ final class ModelChangeOver {
     static final List<String> TOPICS = List.of("a", "b");
     static final long END = 7;
     private static final int STEPS_MAX = 2_000;
+    private static final List<EventLoop> LOOPS = new ArrayList<>();
 
     /** The source's topics that are read-only. */
     final SortedSet<String> frozen = new TreeSet<>();
@@ -79,54 +89,114 @@ final class ModelChangeOver {
         }
     }
 
-    /** One run of a core, which a test can leave at any step, as a broker that dies does. */
+    /** The kinds of {@link ChangeOverActions}. */
+    enum Action {
+        SLEEP,
+        STORE,
+        COMPLETE,
+        SYNC_TOPICS,
+        PROGRESS,
+        SOURCE_ACCESS,
+        SET_READ_ONLY,
+        SOURCE_ENDS,
+        COPY_OFFSETS,
+        LOCAL_STARTS,
+        LOCAL_GROUPS,
+        SKIP_SCHEMA_IDS
+    }
+
+    /** One task, which waits before and after each action. So a test can leave it there, as a broker that dies does. */
     final class Run {
-        private final ChangeOverProcedure core;
-        private MirrorChangeOverEffect effect;
+        private final EventLoop loop =
+                EventLoop.withoutThread("model", Clock.SYSTEM, () -> {}).allowTasks();
+        private final CompletableFuture<List<String>> notes;
+        private CompletableFuture<Void> turn;
+        private Action next;
 
-        private Run(ChangeOverProcedure core) {
-            this.core = core;
-            on(new MirrorChangeOverEvent.Done());
+        private Run(Function<ChangeOverActions, List<String>> procedure) {
+            LOOPS.add(loop);
+            notes = new TaskQueue(loop, 1).supply(() -> procedure.apply(new Actions(this)));
+            loop.runBatch();
         }
 
-        void on(MirrorChangeOverEvent event) {
-            effect = core.on(event, image(), nowMs);
+        private <T> T perform(Action action, Supplier<T> work) {
+            next = action;
+            awaitTurn();
+            try {
+                return work.get();
+            } finally {
+                awaitTurn();
+            }
         }
 
-        /** Carries out the next effect, and does not tell the core. */
-        MirrorChangeOverEvent act() {
-            MirrorChangeOverEvent event = carryOut(effect);
+        private void awaitTurn() {
+            turn = new CompletableFuture<>();
+            await(turn);
+        }
+
+        private void giveTurn() {
+            turn.complete(null);
+            loop.runBatch();
+        }
+
+        /** Carries out the next action, and does not tell the procedure. */
+        void act() {
+            giveTurn();
             metadata.check();
-            return event;
+        }
+
+        void step() {
+            act();
+            giveTurn();
+        }
+
+        /** Carries out the next action, and tells the procedure that it has failed. A sleep cannot fail. */
+        void stepWithLostAnswer() {
+            act();
+            if (next != Action.SLEEP) {
+                turn.completeExceptionally(new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, "lost"));
+            }
+            giveTurn();
         }
 
         boolean isOver() {
-            return effect instanceof MirrorChangeOverEffect.Succeed || effect instanceof MirrorChangeOverEffect.Fail;
+            return notes.isDone();
         }
 
-        /** Stops before the first such effect. */
-        Run until(Predicate<MirrorChangeOverEffect> isNext) {
-            for (int step = 0; !isNext.test(effect); step++) {
-                if (step > STEPS_MAX) {
-                    throw new AssertionError("the run does not end");
-                }
-                on(act());
-            }
+        /** Stops before the first such action. */
+        Run until(Action action) {
+            runUntil(() -> next == action);
+            assertThat(notes).as("the run before " + action).isNotDone();
             return this;
         }
 
-        List<String> notes() {
-            until(any -> isOver());
-            if (effect instanceof MirrorChangeOverEffect.Fail(RequestFailedException cause)) {
-                throw cause;
+        private void runUntil(BooleanSupplier isThere) {
+            for (int step = 0; !isOver() && !isThere.getAsBoolean(); step++) {
+                if (step > STEPS_MAX) {
+                    throw new AssertionError("the run does not end");
+                }
+                step();
             }
-            return ((MirrorChangeOverEffect.Succeed) effect).notes();
+        }
+
+        List<String> notes() {
+            runUntil(() -> false);
+            if (notes.isCompletedExceptionally()) {
+                throw FutureErrors.unchecked(notes.exceptionNow());
+            }
+            return notes.resultNow();
         }
 
         RequestFailedException failure() {
-            until(any -> isOver());
-            return ((MirrorChangeOverEffect.Fail) effect).cause();
+            runUntil(() -> false);
+            return (RequestFailedException) notes.exceptionNow();
         }
+    }
+
+    /** Ends the tasks of the runs that tests have left. */
+    static void endRuns() {
+        LOOPS.forEach(EventLoop::close);
+        LOOPS.clear();
     }
 
     void pauseDeletions() {
@@ -147,13 +217,17 @@ final class ModelChangeOver {
     }
 
     private Run run(boolean isFailover, String... topics) {
-        MirrorChangeOverCore.Request request =
-                new MirrorChangeOverCore.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
-        return new Run(new MirrorChangeOverCore(request, image(), ++lastId, FuzzedBroker.SELF));
+        ChangeOverRequest request = new ChangeOverRequest(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
+        return new Run(actions -> new MirrorChangeOver(actions, request, ++lastId, FuzzedBroker.SELF)
+                .run()
+                .notes());
     }
 
     Run undo() {
-        return new Run(MirrorChangeOverUndoCore.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
+        return new Run(actions -> {
+            MirrorChangeOverUndo.ofAbandoned(actions, progress(), ++lastId, FuzzedBroker.OTHER);
+            return List.of();
+        });
     }
 
     /** What the cluster does by itself after a broker has died. */
@@ -163,76 +237,125 @@ final class ModelChangeOver {
         }
     }
 
-    private MirrorChangeOverEvent carryOut(MirrorChangeOverEffect effect) {
-        return switch (effect) {
-            case MirrorChangeOverEffect.Wait(long ms) -> {
-                nowMs += ms;
-                yield new MirrorChangeOverEvent.Done();
-            }
-            case MirrorChangeOverEffect.Submit submit -> submit(submit.changes());
-            case MirrorChangeOverEffect.CollectProgress survey ->
-                new MirrorChangeOverEvent.ProgressCollected(
-                        TOPICS.stream().map(this::report).toList(), true);
-            case MirrorChangeOverEffect.SkipSchemaIds(int count) -> {
-                schemaJumpCount += count;
-                yield new MirrorChangeOverEvent.Done();
-            }
-            case MirrorChangeOverEffect.ReadStarts read ->
-                new MirrorChangeOverEvent.StartsRead(ends(read.topics(), start));
-            case MirrorChangeOverEffect.ReadGroups read ->
-                groups.<MirrorChangeOverEvent>map(MirrorChangeOverEvent.GroupsRead::new)
-                        .orElse(new MirrorChangeOverEvent.Failed(
-                                new RequestFailedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no coordinator")));
-            case MirrorChangeOverEffect.Succeed over -> throw new AssertionError(over);
-            case MirrorChangeOverEffect.Fail over -> throw new AssertionError(over);
-            case MirrorChangeOverEffect any
-            when isSourceDown -> new MirrorChangeOverEvent.Failed(MirrorFailures.ofSource("the source is down"));
-            case MirrorChangeOverEffect.SyncTopics sync ->
-                new MirrorChangeOverEvent.TopicsSynced(
-                        copied.stream()
-                                .filter(name ->
-                                        !TOPICS.contains(name) || link(name).isReadOnly())
-                                .toList(),
-                        skipped,
-                        List.of());
-            case MirrorChangeOverEffect.CopyOffsets copy ->
-                new MirrorChangeOverEvent.OffsetsCopied(Optional.empty(), copiedGroups, List.of());
-            case MirrorChangeOverEffect.ReadAccess read -> {
+    private final class Actions implements ChangeOverActions {
+        private final Run run;
+
+        Actions(Run run) {
+            this.run = run;
+        }
+
+        @Override
+        public ClusterImage image() {
+            return metadata.image();
+        }
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
+        @Override
+        public void sleep(long ms) {
+            run.perform(Action.SLEEP, () -> nowMs += ms);
+        }
+
+        @Override
+        public void submit(List<MirrorChange> changes) {
+            boolean completes = changes.stream().anyMatch(MirrorChange.Complete.class::isInstance);
+            run.perform(completes ? Action.COMPLETE : Action.STORE, () -> {
+                for (MirrorChange change : changes) {
+                    MirrorFailures.check(
+                            isQuorumDown
+                                    ? MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller")
+                                    : change(change));
+                }
+                return null;
+            });
+        }
+
+        @Override
+        public SyncedTopics syncTopics() {
+            return atSource(
+                    Action.SYNC_TOPICS,
+                    () -> new SyncedTopics(
+                            copied.stream()
+                                    .filter(name ->
+                                            !TOPICS.contains(name) || link(name).isReadOnly())
+                                    .toList(),
+                            skipped,
+                            List.of()));
+        }
+
+        @Override
+        public Progress progress() {
+            return run.perform(
+                    Action.PROGRESS,
+                    () -> new Progress(
+                            TOPICS.stream().map(ModelChangeOver.this::report).toList(), true));
+        }
+
+        @Override
+        public SortedMap<String, Access> sourceAccess(SortedSet<String> topics) {
+            return atSource(Action.SOURCE_ACCESS, () -> {
                 SortedMap<String, Access> access = new TreeMap<>();
-                read.topics()
-                        .forEach(topic ->
-                                access.put(topic, frozen.contains(topic) ? Access.READ_ONLY : Access.WRITABLE));
-                yield new MirrorChangeOverEvent.AccessRead(access);
-            }
-            case MirrorChangeOverEffect.SetReadOnly set -> alter(set);
-            case MirrorChangeOverEffect.ReadEnds read ->
-                new MirrorChangeOverEvent.EndsRead(
-                        ends(read.topics(), isTransactionOpen ? 0 : sourceEnd), ends(read.topics(), sourceEnd));
-        };
-    }
-
-    private MirrorChangeOverEvent alter(MirrorChangeOverEffect.SetReadOnly set) {
-        SortedMap<String, String> refusals = new TreeMap<>();
-        if (!mayAlter) {
-            set.topics().forEach(topic -> refusals.put(topic, "no right to alter " + topic));
-        } else if (set.isReadOnly()) {
-            frozen.addAll(set.topics());
-        } else {
-            frozen.removeAll(set.topics());
+                topics.forEach(topic -> access.put(topic, frozen.contains(topic) ? Access.READ_ONLY : Access.WRITABLE));
+                return access;
+            });
         }
-        return new MirrorChangeOverEvent.Altered(refusals);
-    }
 
-    private MirrorChangeOverEvent submit(List<MirrorChange> changes) {
-        for (MirrorChange change : changes) {
-            MetadataCommandReply reply = isQuorumDown
-                    ? MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller")
-                    : change(change);
-            if (!reply.isOk()) {
-                return new MirrorChangeOverEvent.Failed(MirrorFailures.of(reply));
-            }
+        @Override
+        public SortedMap<String, String> setReadOnly(SortedSet<String> topics, boolean isReadOnly) {
+            return atSource(Action.SET_READ_ONLY, () -> {
+                SortedMap<String, String> refusals = new TreeMap<>();
+                if (!mayAlter) {
+                    topics.forEach(topic -> refusals.put(topic, "no right to alter " + topic));
+                } else if (isReadOnly) {
+                    frozen.addAll(topics);
+                } else {
+                    frozen.removeAll(topics);
+                }
+                return refusals;
+            });
         }
-        return new MirrorChangeOverEvent.Done();
+
+        @Override
+        public SourceEnds sourceEnds(SortedSet<String> topics) {
+            return atSource(
+                    Action.SOURCE_ENDS,
+                    () -> new SourceEnds(ends(topics, isTransactionOpen ? 0 : sourceEnd), ends(topics, sourceEnd)));
+        }
+
+        @Override
+        public CopiedOffsets copyOffsets(SortedSet<String> topics) {
+            return atSource(Action.COPY_OFFSETS, () -> new CopiedOffsets(Optional.empty(), copiedGroups, List.of()));
+        }
+
+        @Override
+        public SortedMap<TopicPartition, Long> localStarts(SortedSet<String> topics) {
+            return run.perform(Action.LOCAL_STARTS, () -> ends(topics, start));
+        }
+
+        @Override
+        public MirrorLocalOffsets localGroups(SortedSet<String> topics) {
+            return run.perform(
+                    Action.LOCAL_GROUPS,
+                    () -> groups.orElseThrow(
+                            () -> new RequestFailedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no coordinator")));
+        }
+
+        @Override
+        public void skipSchemaIds(int jumpCount) {
+            run.perform(Action.SKIP_SCHEMA_IDS, () -> schemaJumpCount += jumpCount);
+        }
+
+        private <T> T atSource(Action action, Supplier<T> work) {
+            return run.perform(action, () -> {
+                if (isSourceDown) {
+                    throw MirrorFailures.ofSource("the source is down");
+                }
+                return work.get();
+            });
+        }
     }
 
     MetadataCommandReply change(MirrorChange change) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.broker.access.RequestFailedException;
@@ -39,7 +41,7 @@ import java.util.regex.Pattern;
 
 /**
  * Handles one request to create a mirror: validates the request against the source cluster, and then creates the
- * mirror. It blocks the request's thread.
+ * mirror. It blocks the request's thread, which serves as the loop of its task.
  */
 final class CreateMirrorHandler {
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[\\w.-]{1,253}):([1-9][0-9]{0,4})");
@@ -73,28 +75,29 @@ final class CreateMirrorHandler {
         MirrorNameFilter filter = new MirrorNameFilter(unchecked.selection());
         check(unchecked);
         context.sources().schemas(unchecked.source()).ifPresent(schemas -> MirrorContext.await(schemas.check()));
-        try (SourceClusterClient source = context.sources().connect(unchecked.source())) {
-            SourceClusterMetadata view = source.await(source.view());
-            Mirror mirror = mirror(view.clusterId());
-            check(mirror);
-            MirrorTopicSync topics = source.await(MirrorTopicSync.read(context, mirror, source, view));
-            checkNoCycle(topics);
-            response.addAllNotes(filter.notesOnTopics(view.topics().keySet()));
-            listGroups(mirror, source, view, topics.plans().keySet());
-            MirrorAclSync access = source.await(MirrorAclSync.read(context, mirror, source, scope()));
-            describe(access);
-            if (request.getReverse()) {
-                MirrorReversal reversal = new MirrorReversal(context, mirror, topics);
-                wayBack = MirrorContext.await(reversal.plan(
-                        source.await(reversal.readSource(source, view)), Set.copyOf(request.getSharedTopicsList())));
-                describeWayBack();
-            }
-            Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
-            topics.plans()
-                    .forEach((name, plan) -> response.addTopics(
-                            planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
-            return response.build();
+        return MirrorTaskLoop.runHere(context, unchecked, loop -> planAndCreate(loop.source(), filter));
+    }
+
+    private CreateMirrorResponse planAndCreate(SourceClusterClient source, MirrorNameFilter filter) {
+        SourceClusterMetadata view = await(source.view());
+        Mirror mirror = mirror(view.clusterId());
+        check(mirror);
+        MirrorTopicSync topics = MirrorTopicSync.read(context, mirror, source, view);
+        checkNoCycle(topics);
+        response.addAllNotes(filter.notesOnTopics(view.topics().keySet()));
+        listGroups(mirror, source, view, topics.plans().keySet());
+        MirrorAclSync access = MirrorAclSync.read(context, mirror, source, scope());
+        describe(access);
+        if (request.getReverse()) {
+            MirrorReversal reversal = new MirrorReversal(context, mirror, topics);
+            wayBack = reversal.plan(reversal.readSource(source, view), Set.copyOf(request.getSharedTopicsList()));
+            describeWayBack();
         }
+        Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
+        topics.plans()
+                .forEach((name, plan) -> response.addTopics(
+                        planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
+        return response.build();
     }
 
     /** The address is not repeated in the refusal, because a wrong one may hold a password. */
@@ -157,8 +160,7 @@ final class CreateMirrorHandler {
 
     private void listGroups(Mirror mirror, SourceClusterClient source, SourceClusterMetadata view, Set<String> topics) {
         try {
-            SortedMap<String, SourceClusterClient.GroupState> groups =
-                    source.await(MirrorOffsetSync.groups(mirror, source, view));
+            SortedMap<String, SourceClusterClient.GroupState> groups = MirrorOffsetSync.groups(mirror, source, view);
             response.addAllNotes(MirrorOffsetSync.notesOn(context, groups));
             response.addAllNotes(new MirrorNameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
             groups.forEach((name, group) -> {
@@ -166,8 +168,9 @@ final class CreateMirrorHandler {
                     response.addGroups(name);
                 }
             });
-        } catch (RequestFailedException unknown) {
-            response.addNotes("the groups cannot be listed now: " + unknown.getMessage());
+        } catch (RuntimeException unknown) {
+            response.addNotes("the groups cannot be listed now: "
+                    + MirrorFailures.of(unknown).getMessage());
         }
     }
 
@@ -240,20 +243,20 @@ final class CreateMirrorHandler {
             }
         });
         // Once the mirror exists, it recreates the deleted topics, and a repeated request would see nothing to give up.
-        MirrorContext.await(new MirrorReversal(context, mirror, topics).moveOffsets(wayBack));
+        new MirrorReversal(context, mirror, topics).moveOffsets(wayBack);
         List<MirrorChange.CopyAccess> copies = access.changes();
         copies.forEach(copy -> MirrorFailures.check(alterAccess.apply(copy.change())));
-        MirrorContext.await(context.metadata().change(new MirrorChange.Define(mirror)));
-        MirrorContext.await(context.metadata().changeAll(takeOvers));
+        await(context.metadata().change(new MirrorChange.Define(mirror)));
+        await(context.metadata().changeAll(takeOvers));
         if (access.scope() != FollowedAccess.Scope.NONE && context.image().supports(Feature.STANDBY_MIRRORS)) {
-            MirrorContext.await(context.metadata().change(new MirrorChange.FollowAccess(mirror, access.scope())));
+            await(context.metadata().change(new MirrorChange.FollowAccess(mirror, access.scope())));
             // The entries are here already, and this stores their fingerprints.
-            MirrorContext.await(context.metadata()
+            await(context.metadata()
                     .changeAll(copies.stream()
                             .map(CreateMirrorHandler::withoutEntries)
                             .toList()));
         }
-        return MirrorContext.await(topics.apply());
+        return topics.apply();
     }
 
     private static MirrorChange withoutEntries(MirrorChange.CopyAccess copy) {

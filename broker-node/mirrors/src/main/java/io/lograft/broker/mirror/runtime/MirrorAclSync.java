@@ -1,5 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.StoredPassword;
@@ -18,11 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Copies changes to ACLs and users from a mirror's source cluster to this cluster. Immutable.
+ * Copies changes to ACLs and users from a mirror's source cluster to this cluster. Immutable, and for tasks.
  *
  * @param entries the source's ACLs and users that are to be copied
  * @param notes messages that explain what is not copied
@@ -36,32 +37,31 @@ record MirrorAclSync(
         List<String> notes,
         Optional<RequestFailedException> refusal) {
     /** Reads and applies what the mirror follows, which may be nothing. */
-    static CompletableFuture<Void> follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
+    static void follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
         MirrorsImage mirrors = context.image().mirrors();
         FollowedAccess.Scope scope = mirrors.progress(mirror.name()).access().scope();
         boolean isReplaced = !mirrors.named(mirror.name()).map(Mirror::source).equals(Optional.of(mirror.source()));
-        return isReplaced || scope == FollowedAccess.Scope.NONE
-                ? CompletableFuture.completedFuture(null)
-                : fetch(context, mirror, loop.source(), scope).thenCompose(MirrorAclSync::applyOrRestrict);
+        if (!isReplaced && scope != FollowedAccess.Scope.NONE) {
+            fetch(context, mirror, loop.source(), scope).applyOrRestrict();
+        }
     }
 
-    /** Changes nothing yet, and fails if the entries cannot be copied safely. */
-    static CompletableFuture<MirrorAclSync> read(
+    /** Changes nothing yet, and throws if the entries cannot be copied safely. */
+    static MirrorAclSync read(
             MirrorContext context, Mirror mirror, SourceClusterClient source, FollowedAccess.Scope scope) {
-        return fetch(context, mirror, source, scope).thenCompose(MirrorAclSync::checked);
+        MirrorAclSync sync = fetch(context, mirror, source, scope);
+        sync.requireSafe();
+        return sync;
     }
 
-    private static CompletableFuture<MirrorAclSync> fetch(
+    private static MirrorAclSync fetch(
             MirrorContext context, Mirror mirror, SourceClusterClient source, FollowedAccess.Scope scope) {
-        return source.view(List.of())
-                .thenApply(view -> view.checkedFor(mirror).anyBroker())
-                .thenCompose(broker -> switch (scope) {
-                    case NONE ->
-                        CompletableFuture.completedFuture(
-                                new MirrorAclSync(context, mirror, scope, List.of(), List.of(), Optional.empty()));
-                    case ACLS -> source.acls(broker).thenApply(acls -> ofAcls(context, mirror, acls));
-                    case USERS -> source.users(broker).thenApply(all -> ofUsers(context, mirror, all));
-                });
+        int broker = await(source.view(List.of())).checkedFor(mirror).anyBroker();
+        return switch (scope) {
+            case NONE -> new MirrorAclSync(context, mirror, scope, List.of(), List.of(), Optional.empty());
+            case ACLS -> ofAcls(context, mirror, await(source.acls(broker)));
+            case USERS -> ofUsers(context, mirror, await(source.users(broker)));
+        };
     }
 
     private static MirrorAclSync ofAcls(MirrorContext context, Mirror mirror, SourceClusterClient.Acls all) {
@@ -109,26 +109,24 @@ record MirrorAclSync(
                 image.access().values());
     }
 
-    /** Stops at the first refusal, and fails with it. */
-    CompletableFuture<Void> apply() {
-        return submit(changes());
-    }
-
     /**
      * Applies all changes, or on failure at least the restrictions. One entry that cannot be copied must not preserve
      * permissions that the source has revoked.
      */
-    private CompletableFuture<Void> applyOrRestrict() {
-        return checked()
-                .thenCompose(MirrorAclSync::apply)
-                .exceptionallyCompose(
-                        failure -> submit(restrictions()).thenCompose(done -> CompletableFuture.failedFuture(failure)));
+    private void applyOrRestrict() {
+        try {
+            requireSafe();
+            submit(changes());
+        } catch (RuntimeException failure) {
+            submit(restrictions());
+            throw failure;
+        }
     }
 
-    private CompletableFuture<MirrorAclSync> checked() {
-        return refusal.isPresent()
-                ? CompletableFuture.failedFuture(refusal.get())
-                : CompletableFuture.completedFuture(this);
+    private void requireSafe() {
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
     }
 
     private List<MirrorChange.CopyAccess> restrictions() {
@@ -139,11 +137,8 @@ record MirrorAclSync(
                 mirror.name(), followed, entries, image.access().values(), image.metadataVersion());
     }
 
-    private CompletableFuture<Void> submit(List<MirrorChange.CopyAccess> changes) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (MirrorChange.CopyAccess change : changes) {
-            done = done.thenCompose(before -> context.access().submit(change)).thenAccept(MirrorFailures::check);
-        }
-        return done;
+    /** Stops at the first refusal, and throws it. */
+    private void submit(List<MirrorChange.CopyAccess> changes) {
+        changes.forEach(change -> MirrorFailures.check(await(context.access().submit(change))));
     }
 }

@@ -1,10 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.ChangeOverProcedure;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.mirror.ChangeOverRequest;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
-import io.lograft.broker.mirror.MirrorChangeOverCore;
-import io.lograft.broker.mirror.MirrorChangeOverUndoCore;
+import io.lograft.broker.mirror.MirrorChangeOver;
+import io.lograft.broker.mirror.MirrorChangeOverUndo;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.Feature;
@@ -19,10 +20,12 @@ import io.lograft.proto.v1.EndMirrorResponse;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MirrorChangeOverService {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorChangeOverService.class);
+    private static final String LOOP_NAME = "mirror-change-over";
     private static final long DEFAULT_MS = 60_000;
     private static final long TIMEOUT_MS_MAX = 3_600_000;
     private static final long UNDO_PAUSE_MS = 1_000;
@@ -51,16 +55,19 @@ final class MirrorChangeOverService {
 
     /** Throws {@link RequestFailedException} for a request that cannot work. The future fails with one too. */
     CompletableFuture<EndMirrorResponse> serve(EndMirrorRequest wireRequest) {
-        MirrorChangeOverCore.Request request = requestOf(wireRequest);
-        MirrorChangeOverCore core = new MirrorChangeOverCore(
-                request, context.image(), attemptId(), context.metadata().self());
-        return start(context.metadata().mirror(wireRequest.getName()), core, 0)
-                .thenApply(outcome -> response(request, outcome));
+        ChangeOverRequest request = requestOf(wireRequest);
+        Mirror mirror = context.metadata().mirror(wireRequest.getName());
+        MirrorTaskLoop task = new MirrorTaskLoop(context, LOOP_NAME, mirror);
+        ClusterChangeOverActions actions = new ClusterChangeOverActions(context, mirror, task.loop());
+        MirrorChangeOver changeOver = new MirrorChangeOver(
+                actions, request, attemptId(), context.metadata().self());
+        return start(mirror, task, changeOver::run)
+                .thenApply(outcome -> response(request, outcome, actions.statusBeforeLastChange()));
     }
 
-    /** Tells which groups a request would name if it completed with the offsets that are here now. It changes nothing. */
-    CompletableFuture<EndMirrorResponse> plan(EndMirrorRequest wireRequest) {
-        MirrorChangeOverCore.Request request = requestOf(wireRequest);
+    /** Tells which groups a request would name if it completed with the offsets that are here now. It changes nothing, and blocks. */
+    EndMirrorResponse plan(EndMirrorRequest wireRequest) {
+        ChangeOverRequest request = requestOf(wireRequest);
         SortedSet<String> topics = request.topicsIn(context.image(), link -> true);
         request.topics().stream()
                 .filter(name -> !topics.contains(name))
@@ -68,22 +75,26 @@ final class MirrorChangeOverService {
                 .ifPresent(name -> {
                     throw request.unknownTopic(name);
                 });
-        return new MirrorLocalOffsetReader(context, topics).read().thenApply(here -> {
-            EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder();
-            nameGroups(
-                    request,
-                    request.topicsIn(
-                            context.image(), link -> request.isFailover() && link.state() != TopicLink.State.PROMOTED),
-                    here,
-                    response);
-            return response.build();
-        });
+        MirrorLocalOffsets here = topics.isEmpty()
+                ? MirrorLocalOffsets.NONE
+                : MirrorTaskLoop.runHere(
+                        context,
+                        context.metadata().mirror(request.mirror()),
+                        loop -> new MirrorLocalOffsetReader(context, topics).read());
+        EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder();
+        nameGroups(
+                request,
+                request.topicsIn(
+                        context.image(), link -> request.isFailover() && link.state() != TopicLink.State.PROMOTED),
+                here,
+                response);
+        return response.build();
     }
 
-    private MirrorChangeOverCore.Request requestOf(EndMirrorRequest wireRequest) {
+    private ChangeOverRequest requestOf(EndMirrorRequest wireRequest) {
         long timeoutMs =
                 wireRequest.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(wireRequest.getTimeoutMs(), TIMEOUT_MS_MAX);
-        return new MirrorChangeOverCore.Request(
+        return new ChangeOverRequest(
                 wireRequest.getName(),
                 wireRequest.getTopicsList(),
                 wireRequest.getFailover(),
@@ -96,29 +107,34 @@ final class MirrorChangeOverService {
         ClusterImage image = context.image();
         for (Mirror mirror : isClosed ? List.<Mirror>of() : image.mirrors().all()) {
             MirrorProgress progress = image.mirrors().progress(mirror.name());
-            if (MirrorChangeOverUndoCore.isDueAt(context.metadata().self(), progress, image)
+            if (MirrorChangeOverUndo.isDueAt(context.metadata().self(), progress, image)
                     && running.stream().noneMatch(run -> run.mirror().equals(mirror.name()))) {
                 LOG.info("undoing an unfinished promotion or failover of mirror {}", mirror.name());
-                var unused = start(
-                        mirror,
-                        MirrorChangeOverUndoCore.ofAbandoned(
-                                progress, attemptId(), context.metadata().self()),
-                        UNDO_PAUSE_MS);
+                undo(mirror, progress);
             }
         }
     }
 
-    private synchronized CompletableFuture<MirrorChangeOverRunner.Outcome> start(
-            Mirror mirror, ChangeOverProcedure core, long delayMs) {
-        MirrorChangeOverRunner run = new MirrorChangeOverRunner(context, mirror, core, delayMs);
-        running.add(new Running(mirror.name(), run.loop()));
-        if (isClosed) {
-            run.loop().close();
-        }
+    private void undo(Mirror mirror, MirrorProgress progress) {
+        MirrorTaskLoop task = new MirrorTaskLoop(context, LOOP_NAME, mirror);
+        ClusterChangeOverActions actions = new ClusterChangeOverActions(context, mirror, task.loop());
+        long id = attemptId();
+        start(mirror, task, () -> {
+            Task.sleep(UNDO_PAUSE_MS);
+            MirrorChangeOverUndo.ofAbandoned(
+                    actions, progress, id, context.metadata().self());
+            return null;
+        });
+    }
+
+    private synchronized <T> CompletableFuture<T> start(Mirror mirror, MirrorTaskLoop task, Supplier<T> procedure) {
+        running.add(new Running(mirror.name(), task.loop()));
         // The run may leave its attempt behind, and no new image need follow.
-        CompletableFuture<MirrorChangeOverRunner.Outcome> outcome =
-                run.outcome().whenComplete((done, failure) -> undoAbandoned());
-        starter.accept(run.loop());
+        CompletableFuture<T> outcome = task.supply(procedure).whenComplete((done, failure) -> undoAbandoned());
+        if (isClosed) {
+            task.loop().close();
+        }
+        starter.accept(task.loop());
         return outcome;
     }
 
@@ -126,23 +142,22 @@ final class MirrorChangeOverService {
         return context.random().getAsLong() | 1;
     }
 
-    private EndMirrorResponse response(MirrorChangeOverCore.Request request, MirrorChangeOverRunner.Outcome outcome) {
-        EndMirrorResponse.Builder response =
-                EndMirrorResponse.newBuilder().addAllNotes(outcome.success().notes());
-        for (CopyStatus copy :
-                outcome.status().map(MirrorStatusSnapshot::partitions).orElse(List.of())) {
-            if (outcome.success().topics().contains(copy.getTopic())) {
+    private EndMirrorResponse response(
+            ChangeOverRequest request, MirrorChangeOver.Outcome outcome, Optional<MirrorStatusSnapshot> status) {
+        EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder().addAllNotes(outcome.notes());
+        for (CopyStatus copy : status.map(MirrorStatusSnapshot::partitions).orElse(List.of())) {
+            if (outcome.topics().contains(copy.getTopic())) {
                 response.addPartitions(copy.toBuilder().setState(request.goal().word()));
             }
         }
-        if (request.isFailover() && !outcome.success().topics().isEmpty()) {
-            response.addAllNotes(notesOnOffsets(outcome.status().orElseThrow().syncStatus()));
+        if (request.isFailover() && !outcome.topics().isEmpty()) {
+            response.addAllNotes(notesOnOffsets(status.orElseThrow().syncStatus()));
         }
         nameGroups(
                 request,
                 request.topicsIn(
                         context.image(), link -> request.isFailover() && link.state() == TopicLink.State.FAILED_OVER),
-                outcome.success().groups(),
+                outcome.groups(),
                 response);
         return response.build();
     }
@@ -163,7 +178,7 @@ final class MirrorChangeOverService {
 
     /** All of it follows from stored state, so a command that is repeated after a lost answer names the groups again. */
     private void nameGroups(
-            MirrorChangeOverCore.Request request,
+            ChangeOverRequest request,
             Set<String> failedOver,
             MirrorLocalOffsets here,
             EndMirrorResponse.Builder response) {

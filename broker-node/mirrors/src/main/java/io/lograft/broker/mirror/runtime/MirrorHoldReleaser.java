@@ -1,7 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorHoldPlanner;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -13,15 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Releases the {@link MirrorHold}s of a mirror's topics after a failover, as the rewound groups catch up. When the delay
- * is over, it releases the rest. It runs on one broker of the cluster. Owned by: its own loop.
+ * is over, it releases the rest. It runs on one broker of the cluster. Owned by: the task of its own loop.
  */
-final class MirrorHoldReleaser implements MirrorLoop.Work {
+final class MirrorHoldReleaser {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorHoldReleaser.class);
 
     private final MirrorContext context;
@@ -31,40 +34,33 @@ final class MirrorHoldReleaser implements MirrorLoop.Work {
     /** When this broker first saw that each topic had failed over. */
     private final Map<TopicId, Long> sinceMs = new HashMap<>();
 
-    private long dueMs = Long.MIN_VALUE;
-
     MirrorHoldReleaser(MirrorContext context, Mirror mirror) {
         this.context = context;
         this.mirror = mirror.name();
-        this.loop = context.loop("mirror-release", mirror, this);
+        MirrorTaskLoop task = new MirrorTaskLoop(context, "mirror-release", mirror);
+        this.loop = task.loop();
+        task.execute(this::run);
     }
 
     MirrorLoop loop() {
         return loop;
     }
 
-    @Override
-    public long turn() {
-        if (context.clock().nowMs() >= dueMs) {
-            dueMs = Long.MAX_VALUE;
-            var unused = release()
-                    .whenCompleteAsync(
-                            (done, failure) -> {
-                                dueMs = context.clock().nowMs()
-                                        + context.settings().topicsInterval().toMillis();
-                                if (failure != null) {
-                                    LOG.info(
-                                            "mirror {} keeps the records for its groups a while longer: {}",
-                                            mirror,
-                                            MirrorFailures.of(failure).getMessage());
-                                }
-                            },
-                            loop);
+    private void run() {
+        while (true) {
+            try {
+                release();
+            } catch (RuntimeException failure) {
+                LOG.info(
+                        "mirror {} keeps the records for its groups a while longer: {}",
+                        mirror,
+                        MirrorFailures.of(failure).getMessage());
+            }
+            Task.sleep(context.settings().topicsInterval().toMillis());
         }
-        return MirrorLoop.TURN_MS;
     }
 
-    private CompletableFuture<Void> release() {
+    private void release() {
         ClusterImage image = context.image();
         long nowMs = context.clock().nowMs();
         List<MirrorChange> overdue = new ArrayList<>();
@@ -78,10 +74,8 @@ final class MirrorHoldReleaser implements MirrorLoop.Work {
                 awaited.put(image.topic(link.topic()).orElseThrow().name(), link);
             }
         }
-        return context.metadata()
-                .changeAll(overdue)
-                .thenCompose(released -> new MirrorLocalOffsetReader(context, awaited.keySet()).read())
-                .thenCompose(here -> context.metadata()
-                        .changeAll(MirrorHoldPlanner.afterFailover(image, mirror, awaited.values(), here)));
+        await(context.metadata().changeAll(overdue));
+        MirrorLocalOffsets here = new MirrorLocalOffsetReader(context, awaited.keySet()).read();
+        await(context.metadata().changeAll(MirrorHoldPlanner.afterFailover(image, mirror, awaited.values(), here)));
     }
 }

@@ -1,10 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
-import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -22,15 +24,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Periodically syncs a mirror's topics, group offsets, schemas, ACLs and users from the source. It runs on one broker
- * of the cluster. Owned by: its own loop, except for the methods marked "any thread".
+ * of the cluster. Owned by: the task of its own loop, except for the methods marked "any thread".
  */
-final class MirrorMetadataSyncer implements MirrorLoop.Work {
+final class MirrorMetadataSyncer {
     private static final int NOTES_MAX = 100;
     private static final String OFFSETS = "offsets";
     private static final String TOPICS = "topics";
@@ -68,7 +68,6 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     /** The selected topics that the mirror is not going to create. No offset waits for them. */
     private Set<String> leftOut = Set.of();
 
-    private boolean isBusy;
     private CompletableFuture<?> schemaCopy = CompletableFuture.completedFuture(null);
     private long topicsAtMs;
     private long readAtMs;
@@ -78,7 +77,8 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     MirrorMetadataSyncer(MirrorContext context, Mirror mirror) {
         this.context = context;
         this.mirror = mirror;
-        this.loop = context.loop("mirror-upkeep", mirror, this);
+        MirrorTaskLoop task = new MirrorTaskLoop(context, "mirror-upkeep", mirror);
+        this.loop = task.loop();
         this.offsetSync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncPhase.REGULAR);
         this.topicsAtMs = nowMs();
         this.readAtMs = topicsAtMs;
@@ -86,6 +86,7 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         this.lastReadMs = topicsAtMs;
         this.lastCommitMs = topicsAtMs;
         Stream.of(OFFSETS, TOPICS, ACCESS).forEach(part -> copiedAtMs.put(part, topicsAtMs));
+        task.execute(this::run);
     }
 
     MirrorLoop loop() {
@@ -122,11 +123,11 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         return durations;
     }
 
-    @Override
-    public long turn() {
-        // The one that is overdue the longest comes first, so that a slow source holds none of them up for ever.
-        long dueMs = Math.min(Math.min(commitAtMs, accessAtMs), Math.min(topicsAtMs, readAtMs));
-        if (!isBusy && nowMs() >= dueMs) {
+    private void run() {
+        while (true) {
+            // The one that is overdue the longest comes first, so that a slow source holds none of them up for ever.
+            long dueMs = Math.min(Math.min(commitAtMs, accessAtMs), Math.min(topicsAtMs, readAtMs));
+            Task.sleep(dueMs - nowMs());
             if (dueMs == accessAtMs) {
                 copyAccess();
             } else if (dueMs == topicsAtMs) {
@@ -138,7 +139,6 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
                 readOffsets();
             }
         }
-        return MirrorLoop.TURN_MS;
     }
 
     /** Brings the schemas that no copied record uses yet. It runs beside the rest, which a slow registry must not delay. */
@@ -153,45 +153,42 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     }
 
     private void copyAccess() {
-        start(
-                () -> MirrorAclSync.follow(context, mirror, loop).thenRun(() -> {
-                    accessNotes = List.of();
-                    copiedAtMs.put(ACCESS, nowMs());
-                }),
-                error -> accessNotes = List.of("changes of ACLs and users are not all copied now: " + error),
-                () -> accessAtMs = nowMs() + context.settings().topicsInterval().toMillis());
+        try {
+            MirrorAclSync.follow(context, mirror, loop);
+            accessNotes = List.of();
+            copiedAtMs.put(ACCESS, nowMs());
+        } catch (RuntimeException failure) {
+            accessNotes = failed("changes of ACLs and users are not all copied now", failure);
+        }
+        accessAtMs = nowMs() + context.settings().topicsInterval().toMillis();
     }
 
     private void copyTopics() {
-        start(
-                () -> {
-                    SourceClusterClient source = loop.source();
-                    return source.view()
-                            .thenCompose(view -> MirrorTopicSync.read(context, mirror, source, view))
-                            .thenCompose(sync -> sync.apply()
-                                    .thenAcceptAsync(
-                                            refusals -> {
-                                                topicNotes = sync.notes(refusals);
-                                                leftOut = sync.leftOut();
-                                                if (refusals.isEmpty()) {
-                                                    copiedAtMs.put(TOPICS, nowMs());
-                                                }
-                                            },
-                                            loop));
-                },
-                error -> topicNotes = List.of("new topics and settings are not copied now: " + error),
-                () -> topicsAtMs = nowMs() + context.settings().topicsInterval().toMillis());
+        try {
+            MirrorTopicSync sync = MirrorTopicSync.read(
+                    context, mirror, loop.source(), await(loop.source().view()));
+            SortedMap<String, String> refusals = sync.apply();
+            topicNotes = sync.notes(refusals);
+            leftOut = sync.leftOut();
+            if (refusals.isEmpty()) {
+                copiedAtMs.put(TOPICS, nowMs());
+            }
+        } catch (RuntimeException failure) {
+            topicNotes = failed("new topics and settings are not copied now", failure);
+        }
+        topicsAtMs = nowMs() + context.settings().topicsInterval().toMillis();
     }
 
     private void readOffsets() {
-        start(
-                () -> offsetSync.read(this::isOrWillBeMirrored).thenRun(() -> {
-                    readNotes = List.of();
-                    lastReadMs = nowMs();
-                    commitAtMs = Math.min(commitAtMs, nowMs() + COMMIT_DELAY_MS);
-                }),
-                error -> readNotes = List.of("the groups' offsets are not copied now: " + error),
-                () -> readAtMs = nowMs() + context.settings().offsetsInterval().toMillis());
+        try {
+            offsetSync.read(this::isOrWillBeMirrored);
+            readNotes = List.of();
+            lastReadMs = nowMs();
+            commitAtMs = Math.min(commitAtMs, nowMs() + COMMIT_DELAY_MS);
+        } catch (RuntimeException failure) {
+            readNotes = failed("the groups' offsets are not copied now", failure);
+        }
+        readAtMs = nowMs() + context.settings().offsetsInterval().toMillis();
     }
 
     private boolean isOrWillBeMirrored(String name) {
@@ -205,37 +202,26 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     }
 
     private void commitOffsets() {
-        start(
-                () -> MirrorStatusSnapshot.of(context, mirror.name())
-                        .thenComposeAsync(collected -> commitOffsets(collected.copies()), loop)
-                        .thenRun(() -> lastCommitMs = nowMs()),
-                error -> {
-                    List<String> notes = List.of("the groups' offsets are not copied now: " + error);
-                    offsets = new Offsets(offsets.readAtMs(), offsets.groupCount(), notes);
-                    commitAtMs = nowMs() + COMMIT_RETRY_MS;
-                },
-                () -> {});
+        try {
+            commitOffsets(await(MirrorStatusSnapshot.of(context, mirror.name())).copies());
+            lastCommitMs = nowMs();
+        } catch (RuntimeException failure) {
+            List<String> notes = failed("the groups' offsets are not copied now", failure);
+            offsets = new Offsets(offsets.readAtMs(), offsets.groupCount(), notes);
+            commitAtMs = nowMs() + COMMIT_RETRY_MS;
+        }
     }
 
-    private CompletableFuture<Void> commitOffsets(List<MirrorPartitionReport> copies) {
-        return offsetSync
-                .commitReached(copies)
-                .thenCompose(outcome -> offsetSync.groupsAtRisk(copies).thenCompose(atRisk -> {
-                    commitAtMs =
-                            outcome.behind().isEmpty() && outcome.readAtMs().isPresent()
-                                    ? NEVER
-                                    : nowMs() + COMMIT_RETRY_MS;
-                    if (outcome.readAtMs().isEmpty()) {
-                        // Only offsets that have passed the barrier prove that a group is safe again.
-                        context.image()
-                                .mirrors()
-                                .progress(mirror.name())
-                                .groupsAtRisk()
-                                .forEach(atRisk::add);
-                    }
-                    publish(outcome, atRisk);
-                    return store(atRisk.byGroup());
-                }));
+    private void commitOffsets(List<MirrorPartitionReport> copies) {
+        MirrorOffsetSync.Outcome outcome = offsetSync.commitReached(copies);
+        FailoverGroupsAtRisk atRisk = offsetSync.groupsAtRisk(copies);
+        commitAtMs = outcome.behind().isEmpty() && outcome.readAtMs().isPresent() ? NEVER : nowMs() + COMMIT_RETRY_MS;
+        if (outcome.readAtMs().isEmpty()) {
+            // Only offsets that have passed the barrier prove that a group is safe again.
+            context.image().mirrors().progress(mirror.name()).groupsAtRisk().forEach(atRisk::add);
+        }
+        publish(outcome, atRisk);
+        store(atRisk.byGroup());
     }
 
     private void publish(MirrorOffsetSync.Outcome outcome, FailoverGroupsAtRisk atRisk) {
@@ -266,29 +252,18 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         offsets = new Offsets(last.readAtMs(), last.groupCount(), notes);
     }
 
-    private CompletableFuture<Void> store(SortedMap<String, List<String>> atRisk) {
+    private void store(SortedMap<String, List<String>> atRisk) {
         ClusterImage image = context.image();
-        return !image.supports(Feature.MIRROR_PROGRESS)
-                        || image.mirrors()
-                                .progress(mirror.name())
-                                .groupsAtRisk()
-                                .equals(atRisk)
-                ? CompletableFuture.completedFuture(null)
-                : context.metadata().change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk));
+        if (image.supports(Feature.MIRROR_PROGRESS)
+                && !image.mirrors().progress(mirror.name()).groupsAtRisk().equals(atRisk)) {
+            await(context.metadata().change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk)));
+        }
     }
 
-    private void start(Supplier<CompletableFuture<Void>> work, Consumer<String> onError, Runnable atEnd) {
-        isBusy = true;
-        var unused = CompletableFuture.completedFuture(null)
-                .thenCompose(now -> work.get())
-                .whenComplete((done, failure) -> loop.execute(() -> {
-                    isBusy = false;
-                    if (failure != null) {
-                        onError.accept(MirrorFailures.of(failure).getMessage());
-                        loop.disconnect();
-                    }
-                    atEnd.run();
-                }));
+    /** Returns the note on a failure. The next sync connects again. */
+    private List<String> failed(String consequence, RuntimeException failure) {
+        loop.disconnect();
+        return List.of(consequence + ": " + MirrorFailures.of(failure).getMessage());
     }
 
     private long nowMs() {

@@ -1,5 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
@@ -41,18 +43,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Copies committed group offsets and queue start offsets from a mirror's source cluster. {@link MirrorOffsetBarrier}
- * holds each offset back until the records written before it are mirrored too. A returned future fails if a retry may
- * copy more offsets.
+ * holds each offset back until the records written before it are mirrored too. A method throws if a retry may copy
+ * more offsets.
  *
- * <p>Owned by: its event loop, on which the futures also complete.
+ * <p>Owned by: the task of its loop.
  */
 final class MirrorOffsetSync {
 
@@ -92,31 +92,24 @@ final class MirrorOffsetSync {
         this.loop = loop;
         this.copy = copy;
         this.policy = new MirrorOffsetCommitPolicy(context.settings().offsetsRetention());
-        this.queueSync = new MirrorQueueSync(context, mirror.name(), loop, copy);
+        this.queueSync = new MirrorQueueSync(context, mirror.name(), copy);
     }
 
     /** The selected groups of all the source's brokers. */
-    static CompletableFuture<SortedMap<String, GroupState>> groups(
-            Mirror mirror, SourceClusterClient source, SourceClusterMetadata view) {
+    static SortedMap<String, GroupState> groups(Mirror mirror, SourceClusterClient source, SourceClusterMetadata view) {
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         SortedMap<String, GroupState> groups = new TreeMap<>();
         Map<Integer, Map<String, GroupState>> queues = new TreeMap<>();
-        return Futures.all(view.brokers().stream()
-                        .map(broker -> source.groups(broker, filter::selectsGroup)
-                                .thenAccept(found -> found.forEach((name, group) -> {
-                                    boolean isQueue = group.kind() == GroupState.Kind.QUEUE;
-                                    (isQueue ? queues.computeIfAbsent(broker, first -> new TreeMap<>()) : groups)
-                                            .put(name, group);
-                                })))
-                        .toList())
-                // A redrive lowers a queue's start and then commits its position in a group, so the queues come last.
-                .thenCompose(listed -> Futures.all(queues.keySet().stream()
-                        .map(broker -> source.queues(broker, queues.get(broker)))
-                        .toList()))
-                .thenApply(described -> {
-                    described.forEach(found -> groups.putAll(found));
-                    return groups;
-                });
+        await(Futures.byKey(view.brokers(), broker -> source.groups(broker, filter::selectsGroup)))
+                .forEach((broker, found) -> found.forEach((name, group) -> {
+                    boolean isQueue = group.kind() == GroupState.Kind.QUEUE;
+                    (isQueue ? queues.computeIfAbsent(broker, first -> new TreeMap<>()) : groups).put(name, group);
+                }));
+        // A redrive lowers a queue's start and then commits its position in a group, so the queues come last.
+        await(Futures.byKey(queues.keySet(), broker -> source.queues(broker, queues.get(broker))))
+                .values()
+                .forEach(found -> groups.putAll(found));
+        return groups;
     }
 
     /** Sentences about the groups that cannot be copied. */
@@ -146,45 +139,37 @@ final class MirrorOffsetSync {
      * Reads the starts of the selected topics that are wanted, then the groups, and then the ends. That includes topics
      * that are not here yet.
      */
-    CompletableFuture<Void> read(Predicate<String> isWanted) {
+    void read(Predicate<String> isWanted) {
         SourceClusterClient source = loop.source();
-        long startMs = context.clock().nowMs();
-        return edges(source, isWanted, Edge.LOG_START)
-                .thenCompose(starts -> groups(mirror, source, starts.view())
-                        // The second view comes after the groups, so that it has every partition that they have written
-                        // to.
-                        .thenCompose(groups -> edges(source, isWanted, Edge.HIGH_WATERMARK)
-                                .thenAccept(ends -> {
-                                    starts.topicIds().forEach((name, id) -> {
-                                        if (!id.equals(ends.topicIds().getOrDefault(name, id))) {
-                                            throw MirrorFailures.ofSource(
-                                                    "topic " + name + " was just recreated at the source");
-                                        }
-                                    });
-                                    notesOnSource = notesOn(context, groups);
-                                    barrier.add(new Snapshot(
-                                            startMs, groups, starts.offsets(), ends.offsets(), ends.topicIds()));
-                                })));
+        long startMs = nowMs();
+        Edges starts = edges(source, isWanted, Edge.LOG_START);
+        SortedMap<String, GroupState> groups = groups(mirror, source, starts.view());
+        // The second view comes after the groups, so that it has every partition that they have written to.
+        Edges ends = edges(source, isWanted, Edge.HIGH_WATERMARK);
+        starts.topicIds().forEach((name, id) -> {
+            if (!id.equals(ends.topicIds().getOrDefault(name, id))) {
+                throw MirrorFailures.ofSource("topic " + name + " was just recreated at the source");
+            }
+        });
+        notesOnSource = notesOn(context, groups);
+        barrier.add(new Snapshot(startMs, groups, starts.offsets(), ends.offsets(), ends.topicIds()));
     }
 
     private record Edges(
             SourceClusterMetadata view, Map<String, TopicId> topicIds, SortedMap<TopicPartition, Long> offsets) {}
 
-    private CompletableFuture<Edges> edges(SourceClusterClient source, Predicate<String> isWanted, Edge edge) {
+    private Edges edges(SourceClusterClient source, Predicate<String> isWanted, Edge edge) {
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
-        return source.view().thenCompose(view -> {
-            SortedMap<String, TopicId> ids = new TreeMap<>();
-            view.checkedFor(mirror).topics().values().stream()
-                    .filter(topic -> filter.selectsTopic(topic) && isWanted.test(topic.name()))
-                    .forEach(topic -> ids.put(topic.name(), topic.id()));
-            return new MirrorSourceTopicAdmin(mirror, source, ids.keySet())
-                    .offsets(view, edge)
-                    .thenApply(offsets -> new Edges(view, ids, offsets));
-        });
+        SourceClusterMetadata view = await(source.view()).checkedFor(mirror);
+        SortedMap<String, TopicId> ids = new TreeMap<>();
+        view.topics().values().stream()
+                .filter(topic -> filter.selectsTopic(topic) && isWanted.test(topic.name()))
+                .forEach(topic -> ids.put(topic.name(), topic.id()));
+        return new Edges(view, ids, new MirrorSourceTopicAdmin(mirror, source, ids.keySet()).offsets(view, edge));
     }
 
     /** Commits the offsets of the newest snapshot that these copies have reached, and then moves the holds to them. */
-    CompletableFuture<Outcome> commitReached(List<MirrorPartitionReport> reports) {
+    Outcome commitReached(List<MirrorPartitionReport> reports) {
         ClusterImage image = context.image();
         MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
         // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
@@ -199,7 +184,7 @@ final class MirrorOffsetSync {
         SortedMap<String, MirroredQueueSyncPlan> queues = context.image().supports(Feature.STANDBY_MIRRORS)
                 ? MirroredQueueSyncPlan.all(image, barrier, copies)
                 : new TreeMap<>();
-        SortedMap<String, Supplier<CompletableFuture<Void>>> commits = new TreeMap<>();
+        SortedMap<String, Runnable> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
         Set<String> keptOwn = new HashSet<>();
         reached.ifPresent(snapshot -> {
@@ -227,74 +212,64 @@ final class MirrorOffsetSync {
             commits.put(name, () -> queueSync.copy(name, queue));
             notes.addAll(queue.notes());
         });
-        return forEach(commits, (name, commit) -> commit.get()).thenCompose(refusals -> {
-            notes.addAll(notesOnRefusals(refusals));
-            Set<String> copied = new TreeSet<>(commits.keySet());
-            copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name));
-            Outcome outcome = new Outcome(
-                    reached.stream().mapToLong(Snapshot::atMs).findFirst(),
-                    commits.size(),
-                    activeAtSource,
-                    copied,
-                    behind,
-                    barrier.gaps(),
-                    notes);
-            return moveHolds(image, reached, copies).thenApplyAsync(moved -> outcome, loop);
-        });
+        SortedMap<String, RequestFailedException> refusals = tryEach(commits, (name, commit) -> commit.run());
+        notes.addAll(notesOnRefusals(refusals));
+        Set<String> copied = new TreeSet<>(commits.keySet());
+        copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name));
+        Outcome outcome = new Outcome(
+                reached.stream().mapToLong(Snapshot::atMs).findFirst(),
+                commits.size(),
+                activeAtSource,
+                copied,
+                behind,
+                barrier.gaps(),
+                notes);
+        moveHolds(image, reached, copies);
+        return outcome;
     }
 
-    private CompletableFuture<Void> moveHolds(
-            ClusterImage image, Optional<Snapshot> copied, MirrorOffsetBarrier.Copies copies) {
+    private void moveHolds(ClusterImage image, Optional<Snapshot> copied, MirrorOffsetBarrier.Copies copies) {
         long delayMs = context.deletionDelayMs();
         if (delayMs == 0) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
-        return context.metadata()
+        await(context.metadata()
                 .changeAll(copied.map(snapshot -> holds.afterCopy(image, snapshot, barrier.waiting(), delayMs, nowMs()))
                         .or(() -> barrier.overtaken(copies)
                                 .map(snapshot -> MirrorHoldPlanner.afterOvertaking(image, snapshot)))
-                        .orElse(List.of()));
+                        .orElse(List.of())));
     }
 
     /** Adds the group to {@code keptOwn} if one of its offsets here is not replaced. */
-    private CompletableFuture<Void> commit(
+    private void commit(
             ClusterImage image, String group, Map<TopicPartition, Position> due, long readAtMs, Set<String> keptOwn) {
         if (due.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
-        return committed(image, group)
-                .thenCompose(here -> {
-                    // No other broker copies offsets after the last snapshot.
-                    long newerThanMs = copy == MirrorOffsetSyncPhase.LAST ? Long.MAX_VALUE : readAtMs;
-                    Map<TopicPartition, Position> commits = policy.commits(group, due, here, newerThanMs, nowMs());
-                    if (commits.size() < due.size()) {
-                        keptOwn.add(group);
-                    }
-                    Map<PartitionId, Position> offsets = new LinkedHashMap<>();
-                    commits.forEach((partition, position) -> offsets.put(
-                            new PartitionId(
-                                    image.topic(partition.topic()).orElseThrow().id(), partition.partition()),
-                            position));
-                    copy.requireAllowed(offsets.keySet(), context.image());
-                    return offsets.isEmpty()
-                            ? CompletableFuture.<Void>completedFuture(null)
-                            : context.peers().commit(group, offsets, context.commitEpoch());
-                })
-                .thenRunAsync(() -> policy.done(group, due, nowMs()), loop);
+        Map<TopicPartition, LocalOffset> here = committed(image, group);
+        // No other broker copies offsets after the last snapshot.
+        long newerThanMs = copy == MirrorOffsetSyncPhase.LAST ? Long.MAX_VALUE : readAtMs;
+        Map<TopicPartition, Position> commits = policy.commits(group, due, here, newerThanMs, nowMs());
+        if (commits.size() < due.size()) {
+            keptOwn.add(group);
+        }
+        Map<PartitionId, Position> offsets = new LinkedHashMap<>();
+        commits.forEach((partition, position) -> offsets.put(
+                new PartitionId(image.topic(partition.topic()).orElseThrow().id(), partition.partition()), position));
+        copy.requireAllowed(offsets.keySet(), context.image());
+        if (!offsets.isEmpty()) {
+            await(context.peers().commit(group, offsets, context.commitEpoch()));
+        }
+        policy.done(group, due, nowMs());
     }
 
-    private CompletableFuture<Map<TopicPartition, LocalOffset>> committed(ClusterImage image, String group) {
-        return context.peers()
-                .committed(group)
-                .thenApplyAsync(
-                        byId -> {
-                            Map<TopicPartition, LocalOffset> offsets = new HashMap<>();
-                            byId.forEach((partition, offset) -> image.topic(partition.topic())
-                                    .ifPresent(topic -> offsets.put(
-                                            new TopicPartition(topic.name(), partition.partition()), offset)));
-                            return offsets;
-                        },
-                        loop);
+    private Map<TopicPartition, LocalOffset> committed(ClusterImage image, String group) {
+        Map<TopicPartition, LocalOffset> offsets = new HashMap<>();
+        await(context.peers().committed(group))
+                .forEach((partition, offset) -> image.topic(partition.topic())
+                        .ifPresent(
+                                topic -> offsets.put(new TopicPartition(topic.name(), partition.partition()), offset)));
+        return offsets;
     }
 
     private static List<String> notesOnRefusals(SortedMap<String, RequestFailedException> refusals) {
@@ -315,28 +290,24 @@ final class MirrorOffsetSync {
     }
 
     /** The groups that could skip records if the mirror failed over now. To be called after {@link #commitReached}. */
-    CompletableFuture<FailoverGroupsAtRisk> groupsAtRisk(List<MirrorPartitionReport> reports) {
+    FailoverGroupsAtRisk groupsAtRisk(List<MirrorPartitionReport> reports) {
         ClusterImage image = context.image();
         FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
         barrier.overtaken(MirrorOffsetBarrier.copies(image, reports))
                 .ifPresent(snapshot ->
                         consumers(snapshot).keySet().forEach(group -> atRisk.add(snapshot, group, any -> true)));
-        Optional<Snapshot> waiting = barrier.waiting();
-        if (waiting.isEmpty()) {
-            return CompletableFuture.completedFuture(atRisk);
-        }
-        return forEach(consumers(waiting.get()), (name, group) -> {
+        barrier.waiting()
+                .ifPresent(waiting -> tryEach(consumers(waiting), (name, group) -> {
                     // The policy's memory spares most of the calls.
                     boolean hasAll = group.offsets().keySet().stream()
                             .allMatch(partition ->
-                                    !waiting.get().ends().containsKey(partition) || policy.hasHandled(name, partition));
-                    return hasAll
-                            ? CompletableFuture.completedFuture(null)
-                            : committed(image, name)
-                                    .thenAccept(here ->
-                                            atRisk.add(waiting.get(), name, partition -> !here.containsKey(partition)));
-                })
-                .thenApply(refusals -> atRisk);
+                                    !waiting.ends().containsKey(partition) || policy.hasHandled(name, partition));
+                    if (!hasAll) {
+                        Map<TopicPartition, LocalOffset> here = committed(image, name);
+                        atRisk.add(waiting, name, partition -> !here.containsKey(partition));
+                    }
+                }));
+        return atRisk;
     }
 
     /** A queue is never at risk, because {@link MirroredQueueSyncPlan} rewinds it. */
@@ -346,32 +317,23 @@ final class MirrorOffsetSync {
         return groups;
     }
 
-    /**
-     * Runs the action for each group in turn. Returns the permanent refusals, or fails at the end if any was retriable.
-     */
-    private <T> CompletableFuture<SortedMap<String, RequestFailedException>> forEach(
-            SortedMap<String, T> groups, BiFunction<String, T, CompletableFuture<Void>> action) {
+    /** Runs the action for each group. Returns the permanent refusals, or throws at the end if any was retriable. */
+    private static <T> SortedMap<String, RequestFailedException> tryEach(
+            SortedMap<String, T> groups, BiConsumer<String, T> action) {
         SortedMap<String, RequestFailedException> refusals = new TreeMap<>();
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (Map.Entry<String, T> group : groups.entrySet()) {
-            done = done.thenCompose(before -> action.apply(group.getKey(), group.getValue()))
-                    .handleAsync(
-                            (nothing, failure) -> {
-                                if (failure != null) {
-                                    refusals.put(group.getKey(), MirrorFailures.of(failure));
-                                }
-                                return null;
-                            },
-                            loop);
-        }
-        return done.thenApply(all -> {
-            for (RequestFailedException refused : refusals.values()) {
-                if (refused.code().isRetriable()) {
-                    throw refused;
-                }
+        groups.forEach((name, group) -> {
+            try {
+                action.accept(name, group);
+            } catch (RuntimeException failure) {
+                refusals.put(name, MirrorFailures.of(failure));
             }
-            return refusals;
         });
+        for (RequestFailedException refused : refusals.values()) {
+            if (refused.code().isRetriable()) {
+                throw refused;
+            }
+        }
+        return refusals;
     }
 
     private long nowMs() {

@@ -1,5 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
@@ -11,14 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
  * Copies queues from a mirror's source cluster to this cluster. It creates each queue here, and keeps the queue's
- * settings and start offsets in sync with the source. Owned by: the event loop passed to the constructor.
+ * settings and start offsets in sync with the source. Owned by: the task that copies the offsets.
  */
 final class MirrorQueueSync {
     /** A queue that does not change at the source is compared again after this time, in case it has changed here. */
@@ -29,70 +28,51 @@ final class MirrorQueueSync {
 
     private final MirrorContext context;
     private final String mirror;
-    private final Executor loop;
     private final MirrorOffsetSyncPhase copy;
     private final Map<String, MirroredQueueSyncPlan> copied = new HashMap<>();
     private long renewedAtMs;
 
-    MirrorQueueSync(MirrorContext context, String mirror, Executor loop, MirrorOffsetSyncPhase copy) {
+    MirrorQueueSync(MirrorContext context, String mirror, MirrorOffsetSyncPhase copy) {
         this.context = context;
         this.mirror = mirror;
-        this.loop = loop;
         this.copy = copy;
         this.renewedAtMs = context.clock().nowMs();
     }
 
-    /** Fails with GROUP_NOT_EMPTY if the queue has workers here. */
-    CompletableFuture<Void> copy(String queue, MirroredQueueSyncPlan wanted) {
+    /** Throws GROUP_NOT_EMPTY if the queue has workers here. */
+    void copy(String queue, MirroredQueueSyncPlan wanted) {
         if (context.clock().nowMs() - renewedAtMs > RENEWAL_MS) {
             renewedAtMs = context.clock().nowMs();
             copied.clear();
         }
         if (wanted.equals(copied.get(queue))) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
         copied.remove(queue);
+        MirroredQueueSyncPlan.requireOwnTopics(
+                context.image(), mirror, await(context.peers().prepareQueue(queue)));
         // The settings go straight to the controller. The queue's coordinator would create a missing dead-letter topic,
         // which could then not be mirrored.
-        return context.peers()
-                .prepareQueue(queue)
-                .thenAccept(topics -> MirroredQueueSyncPlan.requireOwnTopics(context.image(), mirror, topics))
-                .thenCompose(prepared -> context.metadata()
-                        .submitAll(
-                                wanted.changeOf(context.image(), queue).stream().toList()))
-                .thenAccept(replies -> replies.forEach(MirrorFailures::check))
-                .thenCompose(changed -> starts(queue, wanted.starts().keySet()))
-                .thenApply(wanted::resets)
-                .thenCompose(resets -> reset(queue, resets))
-                .thenRunAsync(() -> copied.put(queue, wanted), loop);
+        wanted.changeOf(context.image(), queue)
+                .ifPresent(
+                        change -> MirrorFailures.check(await(context.metadata().submit(change))));
+        reset(queue, wanted.resets(starts(queue, wanted.starts().keySet())));
+        copied.put(queue, wanted);
     }
 
-    private CompletableFuture<Void> reset(String queue, Map<PartitionId, UnfinishedQueueRecords> resets) {
+    private void reset(String queue, Map<PartitionId, UnfinishedQueueRecords> resets) {
         copy.requireAllowed(resets.keySet(), context.image());
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (List<PartitionId> part : resets.keySet().stream()
                 .gather(Gatherers.windowFixed(RESETS_PER_CALL))
                 .toList()) {
-            done = done.thenCompose(before -> {
-                copy.requireAllowed(Set.copyOf(part), context.image());
-                return context.peers()
-                        .resetQueue(
-                                queue,
-                                part.stream()
-                                        .collect(Collectors.toMap(
-                                                id -> id, resets::get, (one, other) -> one, TreeMap::new)));
-            });
+            copy.requireAllowed(Set.copyOf(part), context.image());
+            Map<PartitionId, UnfinishedQueueRecords> starts = new TreeMap<>();
+            part.forEach(id -> starts.put(id, resets.get(id)));
+            await(context.peers().resetQueue(queue, starts));
         }
-        return done;
     }
 
-    private CompletableFuture<Map<PartitionId, UnfinishedQueueRecords>> starts(
-            String queue, Set<PartitionId> partitions) {
-        return Futures.all(partitions.stream()
-                        .map(partition -> context.peers()
-                                .queueStart(queue, partition)
-                                .thenApply(start -> Map.entry(partition, start)))
-                        .toList())
-                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    private Map<PartitionId, UnfinishedQueueRecords> starts(String queue, Set<PartitionId> partitions) {
+        return await(Futures.byKey(partitions, partition -> context.peers().queueStart(queue, partition)));
     }
 }

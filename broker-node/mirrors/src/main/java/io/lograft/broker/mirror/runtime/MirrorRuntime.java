@@ -4,7 +4,6 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.mirror.MirrorPartitionReport;
-import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -228,10 +227,11 @@ public final class MirrorRuntime implements AutoCloseable {
         if (scope == FollowedAccess.Scope.NONE) {
             return scope;
         }
-        try (SourceClusterClient source = context.sources().connect(mirror.source())) {
-            return source.await(MirrorAclSync.read(context, mirror, source, scope))
-                    .scope();
-        }
+        return MirrorTaskLoop.runHere(
+                context,
+                mirror,
+                loop -> MirrorAclSync.read(context, mirror, loop.source(), scope)
+                        .scope());
     }
 
     public EndMirrorResponse end(EndMirrorRequest request) {
@@ -240,7 +240,7 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** Tells which groups a promotion or failover would name, and changes nothing. */
     public EndMirrorResponse planEnd(EndMirrorRequest request) {
-        return MirrorContext.await(changeOvers.plan(request));
+        return changeOvers.plan(request);
     }
 
     /** Starts a mirror's promotion or failover. Unlike {@link #end}, it does not block. */

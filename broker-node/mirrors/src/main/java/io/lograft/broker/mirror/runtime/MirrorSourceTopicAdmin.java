@@ -1,8 +1,11 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.Task.await;
+
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.MirrorChangeOverEvent;
-import io.lograft.broker.mirror.MirrorChangeOverEvent.Access;
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.ChangeOverActions.Access;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
@@ -19,26 +22,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads the end offsets of topics at a mirror's source, and reads or sets their {@code read.only} setting. Use it on
- * the thread that polls the source.
+ * Reads the end offsets of topics at a mirror's source, and reads or sets their {@code read.only} setting. For the
+ * task of a loop that polls the source.
  */
 record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collection<String> topics) {
     private static final String READ_ONLY = TopicSettingTable.READ_ONLY.topicKey();
 
-    CompletableFuture<MirrorChangeOverEvent.EndsRead> ends() {
+    ChangeOverActions.SourceEnds ends() {
+        SourceClusterMetadata view = view();
         // In this order, a transaction that begins in between shows as open.
-        return view().thenCompose(view -> offsets(view, SourceClusterClient.Edge.LAST_STABLE_OFFSET)
-                .thenCompose(stable -> offsets(view, SourceClusterClient.Edge.HIGH_WATERMARK)
-                        .thenApply(ends -> new MirrorChangeOverEvent.EndsRead(stable, ends))));
+        SortedMap<TopicPartition, Long> stable = offsets(view, SourceClusterClient.Edge.LAST_STABLE_OFFSET);
+        return new ChangeOverActions.SourceEnds(stable, offsets(view, SourceClusterClient.Edge.HIGH_WATERMARK));
     }
 
-    /** Fails unless each partition has a leader in the view. */
-    CompletableFuture<SortedMap<TopicPartition, Long>> offsets(
-            SourceClusterMetadata view, SourceClusterClient.Edge edge) {
+    /** Throws unless each partition has a leader in the view. */
+    SortedMap<TopicPartition, Long> offsets(SourceClusterMetadata view, SourceClusterClient.Edge edge) {
         Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
         for (String topic : topics) {
             int count = view.topics().containsKey(topic)
@@ -48,31 +49,28 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collect
                 TopicPartition partition = new TopicPartition(topic, number);
                 Optional<SourceClusterMetadata.Leader> leader = view.leader(partition);
                 if (leader.isEmpty()) {
-                    return CompletableFuture.failedFuture(MirrorFailures.ofSource(view.absence(partition)));
+                    throw MirrorFailures.ofSource(view.absence(partition));
                 }
                 byLeader.computeIfAbsent(leader.get().broker(), first -> new ArrayList<>())
                         .add(partition);
             }
         }
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
-        return CompletableFuture.allOf(byLeader.entrySet().stream()
-                        .map(led -> source.offsets(led.getKey(), led.getValue(), edge)
-                                .thenAccept(found -> offsets.putAll(found)))
-                        .toArray(CompletableFuture[]::new))
-                .thenApply(done -> offsets);
+        await(Futures.byKey(byLeader.keySet(), leader -> source.offsets(leader, byLeader.get(leader), edge)))
+                .values()
+                .forEach(found -> offsets.putAll(found));
+        return offsets;
     }
 
-    CompletableFuture<MirrorChangeOverEvent.AccessRead> access() {
-        return view().thenCompose(view -> source.settings(view.anyBroker(), topics)
-                .thenApply(settings -> {
-                    SortedMap<String, Access> access = new TreeMap<>();
-                    for (String topic : topics) {
-                        boolean exists = view.topics().containsKey(topic)
-                                || view.refusals().containsKey(topic);
-                        access.put(topic, exists ? access(settings.get(topic)) : Access.NOT_SETTABLE);
-                    }
-                    return new MirrorChangeOverEvent.AccessRead(access);
-                }));
+    SortedMap<String, Access> access() {
+        SourceClusterMetadata view = view();
+        Map<String, SourceClusterClient.Settings> settings = await(source.settings(view.anyBroker(), topics));
+        SortedMap<String, Access> access = new TreeMap<>();
+        for (String topic : topics) {
+            boolean exists = view.topics().containsKey(topic) || view.refusals().containsKey(topic);
+            access.put(topic, exists ? access(settings.get(topic)) : Access.NOT_SETTABLE);
+        }
+        return access;
     }
 
     private static Access access(SourceClusterClient.Settings settings) {
@@ -88,33 +86,29 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collect
         return Boolean.parseBoolean(settings.values().get(READ_ONLY)) ? Access.READ_ONLY : Access.WRITABLE;
     }
 
-    /** Changes the topics one by one, while that is still wanted. Fails on a transient error. */
-    CompletableFuture<MirrorChangeOverEvent.Altered> setReadOnly(boolean isReadOnly, BooleanSupplier isWanted) {
+    /** Changes the topics one by one, while that is still wanted. Returns the permanent refusals, and throws others. */
+    SortedMap<String, String> setReadOnly(boolean isReadOnly, BooleanSupplier isWanted) {
         Optional<String> value = isReadOnly ? Optional.of("true") : Optional.empty();
         SortedMap<String, String> refusals = new TreeMap<>();
-        return view().thenCompose(view -> {
-                    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-                    for (String topic : topics) {
-                        done = done.thenCompose(before -> isWanted.getAsBoolean()
-                                        ? source.alter(view.anyBroker(), topic, READ_ONLY, value)
-                                        : CompletableFuture.failedFuture(
-                                                MirrorFailures.ofSource("another command has taken over")))
-                                .exceptionally(failure -> {
-                                    RequestFailedException cause = MirrorFailures.of(failure);
-                                    if (cause.code() != ErrorCode.POLICY_VIOLATION) {
-                                        throw cause;
-                                    }
-                                    refusals.put(topic, cause.getMessage());
-                                    return null;
-                                });
-                    }
-                    return done;
-                })
-                .thenApply(done -> new MirrorChangeOverEvent.Altered(refusals));
+        SourceClusterMetadata view = view();
+        for (String topic : topics) {
+            if (!isWanted.getAsBoolean()) {
+                throw MirrorFailures.ofSource("another command has taken over");
+            }
+            try {
+                await(source.alter(view.anyBroker(), topic, READ_ONLY, value));
+            } catch (RequestFailedException refusal) {
+                if (refusal.code() != ErrorCode.POLICY_VIOLATION) {
+                    throw refusal;
+                }
+                refusals.put(topic, refusal.getMessage());
+            }
+        }
+        return refusals;
     }
 
-    /** Fails if another cluster answers at the source's address. */
-    private CompletableFuture<SourceClusterMetadata> view() {
-        return source.view(topics).thenApply(view -> view.checkedFor(mirror));
+    /** Throws if another cluster answers at the source's address. */
+    private SourceClusterMetadata view() {
+        return await(source.view(topics)).checkedFor(mirror);
     }
 }

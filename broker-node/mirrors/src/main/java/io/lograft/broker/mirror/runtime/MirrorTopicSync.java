@@ -1,6 +1,8 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.mirror.MirrorChangeOverEvent;
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.MirroredTopicConfig;
@@ -26,10 +28,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Creates a mirror's topics, and syncs their partition counts and settings with the source. Immutable. */
+/** Creates a mirror's topics, and syncs their partition counts and settings with the source. Immutable, and for tasks. */
 final class MirrorTopicSync {
     private final MirrorContext context;
     private final Mirror mirror;
@@ -39,18 +40,17 @@ final class MirrorTopicSync {
     private final Set<String> deletedOrigins = new TreeSet<>();
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
-    static CompletableFuture<MirrorTopicSync> read(
+    static MirrorTopicSync read(
             MirrorContext context, Mirror mirror, SourceClusterClient source, SourceClusterMetadata view) {
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         List<String> names = view.checkedFor(mirror).topics().values().stream()
                 .filter(filter::selectsTopic)
                 .map(SourceClusterMetadata.Topic::name)
                 .toList();
-        return source.settings(view.anyBroker(), names).thenApply(settings -> {
-            SortedMap<String, SourceClusterClient.Settings> selected = new TreeMap<>();
-            names.forEach(name -> selected.put(name, settings.get(name)));
-            return new MirrorTopicSync(context, mirror, view, selected);
-        });
+        Map<String, SourceClusterClient.Settings> settings = await(source.settings(view.anyBroker(), names));
+        SortedMap<String, SourceClusterClient.Settings> selected = new TreeMap<>();
+        names.forEach(name -> selected.put(name, settings.get(name)));
+        return new MirrorTopicSync(context, mirror, view, selected);
     }
 
     private MirrorTopicSync(
@@ -136,14 +136,14 @@ final class MirrorTopicSync {
     }
 
     /** Carries the plans out, but for the reverse ones. Returns the refusals by topic. */
-    CompletableFuture<SortedMap<String, String>> apply() {
+    SortedMap<String, String> apply() {
         List<String> topics = new ArrayList<>();
         List<MetadataCommand> commands = new ArrayList<>();
         plans.forEach((name, plan) -> commands(name, plan).forEach(command -> {
             topics.add(name);
             commands.add(command);
         }));
-        return context.metadata().submitAll(commands).thenApply(replies -> refusals(topics, replies));
+        return refusals(topics, await(context.metadata().submitAll(commands)));
     }
 
     private SortedMap<String, String> refusals(List<String> topics, List<MetadataCommandReply> replies) {
@@ -210,13 +210,13 @@ final class MirrorTopicSync {
 
     /** The notes of the plans and the refusals of {@link #apply}, as sentences. */
     List<String> notes(Map<String, String> refusals) {
-        MirrorChangeOverEvent.TopicsSynced outcome = outcome(refusals);
+        ChangeOverActions.SyncedTopics outcome = outcome(refusals);
         List<String> notes = new ArrayList<>(outcome.notes());
         outcome.skipped().forEach((name, reason) -> notes.add("topic " + name + " is not mirrored: " + reason));
         return notes;
     }
 
-    MirrorChangeOverEvent.TopicsSynced outcome(Map<String, String> refusals) {
+    ChangeOverActions.SyncedTopics outcome(Map<String, String> refusals) {
         SortedMap<String, String> skipped = new TreeMap<>();
         List<String> notes = new ArrayList<>();
         plans.forEach((name, plan) -> {
@@ -229,7 +229,7 @@ final class MirrorTopicSync {
                 skipped.put(name, note);
             }
         });
-        return new MirrorChangeOverEvent.TopicsSynced(
+        return new ChangeOverActions.SyncedTopics(
                 plans.keySet().stream().filter(this::isCopied).toList(), skipped, notes);
     }
 }

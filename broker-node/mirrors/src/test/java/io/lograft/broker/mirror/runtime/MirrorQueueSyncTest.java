@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.TestTasks;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
@@ -37,7 +38,7 @@ final class MirrorQueueSyncTest {
                 null,
                 clock(),
                 null);
-        MirrorQueueSync sync = new MirrorQueueSync(context, "east", Runnable::run, MirrorOffsetSyncPhase.REGULAR);
+        MirrorQueueSync sync = new MirrorQueueSync(context, "east", MirrorOffsetSyncPhase.REGULAR);
 
         Growth.assertNone(
                 10,
@@ -46,8 +47,8 @@ final class MirrorQueueSyncTest {
                     callCount = 0;
                     var starts = new TreeMap<>(Map.of(JOBS, UnfinishedQueueRecords.allFrom(step)));
                     for (String queue : List.of("lasting", "guest-" + step)) {
-                        sync.copy(queue, new MirroredQueueSyncPlan(new TreeMap<>(), starts, List.of()))
-                                .join();
+                        TestTasks.runInTask(
+                                () -> sync.copy(queue, new MirroredQueueSyncPlan(new TreeMap<>(), starts, List.of())));
                     }
                 },
                 () -> Map.of("calls", callCount, "objects", ReachableObjects.count(sync, context)));

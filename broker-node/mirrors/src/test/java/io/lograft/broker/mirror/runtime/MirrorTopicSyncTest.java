@@ -1,5 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
+import static io.lograft.broker.concurrent.TestTasks.inTask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.concurrent.Clock;
@@ -75,12 +76,12 @@ final class MirrorTopicSyncTest {
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         context.metadata().change(new MirrorChange.Define(FIRST)).join();
         offer("orders", AT_SOURCE);
-        assertThat(sync(FIRST).apply().join()).isEmpty();
+        assertThat(inTask(sync(FIRST)::apply)).isEmpty();
     }
 
     @Test
     void aMirroredTopicGetsWhatEveryNewTopicGetsAndKeepsIt() {
-        assertThat(sync(FIRST).apply().join()).isEmpty();
+        assertThat(inTask(sync(FIRST)::apply)).isEmpty();
 
         assertThat(metadata.image().topic("orders").orElseThrow().configs())
                 .containsEntry("remote.storage.enable", "true");
@@ -92,7 +93,7 @@ final class MirrorTopicSyncTest {
         refusesTopics = true;
         MirrorTopicSync sync = sync(FIRST);
 
-        assertThat(sync.outcome(sync.apply().join()).copied()).containsExactly("late", "orders");
+        assertThat(sync.outcome(inTask(sync::apply)).copied()).containsExactly("late", "orders");
     }
 
     @Test
@@ -164,7 +165,7 @@ final class MirrorTopicSyncTest {
     void aCopyGetsTheGapsOfItsSource() {
         settings.put("offset.gaps", "5,2000000000;");
 
-        assertThat(sync(FIRST).apply().join()).isEmpty();
+        assertThat(inTask(sync(FIRST)::apply)).isEmpty();
 
         assertThat(MirrorStateAsTopicSettings.of(metadata.image(), orders()))
                 .containsEntry("offset.gaps", "5,2000000000;");
@@ -177,9 +178,9 @@ final class MirrorTopicSyncTest {
                 step -> {
                     commandCount = 0;
                     offer("guest-" + step, new TopicId(8, step));
-                    assertThat(sync(FIRST).apply().join()).isEmpty();
+                    assertThat(inTask(sync(FIRST)::apply)).isEmpty();
                     topics.remove("guest-" + step);
-                    assertThat(sync(FIRST).apply().join()).isEmpty();
+                    assertThat(inTask(sync(FIRST)::apply)).isEmpty();
                     assertThat(metadata.submit(new MetadataCommand.DeleteTopic("guest-" + step, Optional.empty()))
                                     .join()
                                     .isOk())
@@ -232,7 +233,7 @@ final class MirrorTopicSyncTest {
     }
 
     private MirrorTopicSync sync(Mirror mirror) {
-        return MirrorTopicSync.read(context, mirror, source, view).join();
+        return inTask(() -> MirrorTopicSync.read(context, mirror, source, view));
     }
 
     private void offer(String name, TopicId id) {
@@ -259,8 +260,7 @@ final class MirrorTopicSyncTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "view" -> CompletableFuture.completedFuture(view);
                     case "settings" -> CompletableFuture.completedFuture(allSettings());
-                    case "await" -> ((CompletableFuture<?>) arguments[0]).join();
-                    case "close" -> null;
+                    case "poll", "wakeUp", "close" -> null;
                     default -> throw new AssertionError(method.getName());
                 });
     }

@@ -1,0 +1,80 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/**
+ * What a {@link MirrorChangeOver} and its undo do with the source and with this cluster. Each method waits for its
+ * result, and throws {@link RequestFailedException} if it fails.
+ */
+public interface ChangeOverActions {
+    /**
+     * The source's selected topics, compared with those here.
+     *
+     * @param copied those that the mirror copies or would create
+     * @param skipped the others that the operator may expect here, each with its reason
+     * @param notes sentences about the copied ones
+     */
+    record SyncedTopics(List<String> copied, SortedMap<String, String> skipped, List<String> notes) {}
+
+    /** {@code isCurrent} is true if every live broker has answered from the newest metadata. */
+    record Progress(List<MirrorPartitionReport> copies, boolean isCurrent) {}
+
+    /** Whether a topic of the source takes records. */
+    enum Access {
+        WRITABLE,
+        READ_ONLY,
+        /** The source is a Kafka, or lacks the topic, or mirrors it, which the setting does not stop. */
+        NOT_SETTABLE,
+        /** The source does not show the topic's settings. */
+        UNKNOWN
+    }
+
+    record SourceEnds(SortedMap<TopicPartition, Long> stableOffsets, SortedMap<TopicPartition, Long> highWatermarks) {}
+
+    /** {@code blockedReason} says why no offsets were committed; empty if they were. */
+    record CopiedOffsets(Optional<String> blockedReason, Set<String> groups, List<String> notes) {}
+
+    /** Returns metadata that include every change that {@link #submit} has made. */
+    ClusterImage image();
+
+    long nowMs();
+
+    void sleep(long ms);
+
+    /** Submits the changes, and throws if one is refused. */
+    void submit(List<MirrorChange> changes);
+
+    /** Creates the source's new topics and partitions here. */
+    SyncedTopics syncTopics();
+
+    /** Collects the mirroring progress from this cluster's leaders. */
+    Progress progress();
+
+    /** Asks the source whether its topics take records. */
+    SortedMap<String, Access> sourceAccess(SortedSet<String> topics);
+
+    /** Sets or removes {@code read.only} at the source. Returns the permanent refusals, such as for a missing ACL. */
+    SortedMap<String, String> setReadOnly(SortedSet<String> topics, boolean isReadOnly);
+
+    SourceEnds sourceEnds(SortedSet<String> topics);
+
+    /** Copies the groups' offsets for these topics. */
+    CopiedOffsets copyOffsets(SortedSet<String> topics);
+
+    /** Asks where these topics start here. */
+    SortedMap<TopicPartition, Long> localStarts(SortedSet<String> topics);
+
+    /** Asks where the groups here stand in these topics. */
+    MirrorLocalOffsets localGroups(SortedSet<String> topics);
+
+    /** Lets the ids of new schemas jump so many times. */
+    void skipSchemaIds(int jumpCount);
+}
