@@ -305,7 +305,8 @@ public final class BrokerNode implements AutoCloseable {
                 metadataLoop,
                 fetchLoops,
                 systemThreads.loops("codec", sizing.loops(), member.clocks()),
-                systemThreads.loops("queue", sizing.loops(), member.clocks()));
+                systemThreads.loops("queue", sizing.loops(), member.clocks()),
+                systemThreads.taskLoop("redrive", member.clocks()));
 
         partitions = new ProduceAndFetchServices(serviceParts, threads, remote.reads(), this::schemaValidation);
         coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayCopyDeadLetters);

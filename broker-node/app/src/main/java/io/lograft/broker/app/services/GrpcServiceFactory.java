@@ -34,6 +34,7 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -173,7 +174,8 @@ public final class GrpcServiceFactory {
             MetadataImageLookup metadata, PeerChannels peers, TransactionCoordinatorRuntime.Local coordinating) {}
 
     /** The event loops on which the services run. */
-    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
+    public record Threads(
+            EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue, EventLoop redrives) {}
 
     private GrpcServiceFactory() {}
 
@@ -235,6 +237,7 @@ public final class GrpcServiceFactory {
                         new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()),
                         new QueueRedriveHandler(
                                 coordinators.queues(),
+                                new RedriveRunner(threads.redrives()),
                                 () -> session.barrier().thenAccept(index -> {}),
                                 new RedriveOffsetCommitter(coordinators.groups(), parts.peers())),
                         threads.fetch()),

@@ -4,18 +4,22 @@ import static io.lograft.broker.app.services.QueueBench.LETTERS;
 import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.queue.InterceptedRedriveActions;
+import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
-import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedriveActions;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
-import io.lograft.broker.queue.redrive.RedriveStep;
+import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.broker.queue.runtime.RedriveGroupOffsetStore;
-import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,23 +40,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QueueRedriveTest {
     private final QueueBench bench = new QueueBench(Feature.BROKER_REDRIVES.version());
     private final TransactionalCluster cluster = bench.cluster;
+    private final RedriveRunner runner = new RedriveRunner(cluster.taskLoop());
     private final PartitionId letters =
             bench.createTopic(LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));
     private final PartitionId orders = bench.createTopic("orders", Map.of());
 
     /** The offsets of the group billing.redrive. */
-    private final Map<PartitionId, RedriveEvent.GroupOffset> committed = new HashMap<>();
+    private final Map<PartitionId, RedrivePositions.GroupOffset> committed = new HashMap<>();
 
     private final RedriveGroupOffsetStore group = new RedriveGroupOffsetStore() {
         @Override
-        public CompletableFuture<RedriveEvent> offsets(String queue) {
-            return CompletableFuture.completedFuture(new RedriveEvent.Positions(Map.of(), Map.copyOf(committed)));
+        public Map<PartitionId, RedrivePositions.GroupOffset> offsets(String queue) {
+            return Map.copyOf(committed);
         }
 
         @Override
-        public CompletableFuture<RedriveEvent> commit(String queue, PartitionId partition, DeadLetterPosition next) {
-            committed.put(partition, new RedriveEvent.GroupOffset(next.offset(), true));
-            return CompletableFuture.completedFuture(new RedriveEvent.Stored());
+        public void commit(String queue, PartitionId partition, DeadLetterPosition next) {
+            committed.put(partition, new RedrivePositions.GroupOffset(next.offset(), true));
         }
     };
 
@@ -59,18 +64,22 @@ final class QueueRedriveTest {
         bench.set("errors.deadletterqueue.topic.name", LETTERS);
     }
 
-    private RedriveStepExecutor steps() {
-        return bench.queues().redriveSteps(QUEUE, () -> CompletableFuture.completedFuture(null), group);
+    @AfterEach
+    void endKilledRedrives() {
+        cluster.taskLoop().close();
     }
 
-    private CompletableFuture<RedriveOutcome> begin(RedriveStepExecutor steps) {
-        return bench.queues()
-                .redrive(QUEUE, cluster.metadata.image().topic(LETTERS).orElseThrow(), Optional.empty(), steps);
+    private RedriveActions actions() {
+        return bench.queues().redriveActions(QUEUE, () -> CompletableFuture.completedFuture(null), group);
+    }
+
+    private CompletableFuture<RedriveOutcome> begin(RedriveActions actions) {
+        return runner.redrive(actions, cluster.metadata.image().topic(LETTERS).orElseThrow(), Optional.empty());
     }
 
     /** The numbers of letters that were offered, skipped and postponed. */
     private List<Long> redrive() {
-        RedriveOutcome outcome = cluster.await(begin(steps()));
+        RedriveOutcome outcome = cluster.await(begin(actions()));
         assertThat(outcome.failure()).isEmpty();
         assertThat(outcome.resume()).isEmpty();
         return List.of(outcome.offered(), outcome.skipped(), outcome.postponed());
@@ -90,7 +99,7 @@ final class QueueRedriveTest {
         kill(orders, 600);
         assertThat(redrive()).containsExactly(600L, 0L, 0L);
         assertThat(accept(orders)).hasSize(600);
-        assertThat(committed).containsEntry(letters, new RedriveEvent.GroupOffset(600, true));
+        assertThat(committed).containsEntry(letters, new RedrivePositions.GroupOffset(600, true));
 
         committed.clear();
         bench.run(orders, new QueuePartitionAdminOperation.Reset(600));
@@ -107,11 +116,12 @@ final class QueueRedriveTest {
         PartitionId refunds = bench.createTopic("refunds", Map.of());
         kill(orders, 200);
         kill(refunds, 100);
-        RedriveStepExecutor real = steps();
+        RedriveActions real = actions();
         int[] left = {stepCount};
-        CompletableFuture<RedriveOutcome> killed = begin(step -> real.run(step)
-                .thenCompose(
-                        event -> --left[0] > 0 ? CompletableFuture.completedFuture(event) : new CompletableFuture<>()));
+        CompletableFuture<RedriveOutcome> killed = begin(new InterceptedRedriveActions(real, (request, action) -> {
+            Object result = action.get();
+            return --left[0] > 0 ? result : Task.await(new CompletableFuture<>());
+        }));
         cluster.pass(1_000);
         assertThat(killed).isNotDone();
 
@@ -130,9 +140,13 @@ final class QueueRedriveTest {
     void anOfferThatComesLateRepeatsNothingEvenAfterAReset() {
         kill(orders, 3);
         CompletableFuture<Void> late = new CompletableFuture<>();
-        RedriveStepExecutor real = steps();
-        CompletableFuture<RedriveOutcome> slow = begin(
-                step -> step instanceof RedriveStep.Offer ? late.thenCompose(go -> real.run(step)) : real.run(step));
+        RedriveActions real = actions();
+        CompletableFuture<RedriveOutcome> slow = begin(new InterceptedRedriveActions(real, (request, action) -> {
+            if (request instanceof RedriveActions.Offer) {
+                Task.await(late);
+            }
+            return action.get();
+        }));
         cluster.pass(100);
         redrive();
         assertThat(accept(orders)).hasSize(3);
@@ -177,7 +191,7 @@ final class QueueRedriveTest {
                 header("partition", "0"),
                 header("offset", "0"),
                 header("group", "other"));
-        committed.put(letters, new RedriveEvent.GroupOffset(1, false));
+        committed.put(letters, new RedrivePositions.GroupOffset(1, false));
 
         assertThat(redrive()).containsExactly(1L, 1L, 0L);
         assertThat(accept(orders)).containsExactly(1L);
@@ -190,7 +204,7 @@ final class QueueRedriveTest {
     @Test
     void aPositionOfTheFormerReleaseOutlivesItsGroupOnceARedriveHasSeenIt() {
         kill(orders, 2);
-        committed.put(letters, new RedriveEvent.GroupOffset(2, false));
+        committed.put(letters, new RedrivePositions.GroupOffset(2, false));
         assertThat(redrive()).containsExactly(0L, 0L, 0L);
 
         committed.clear();
@@ -253,12 +267,12 @@ final class QueueRedriveTest {
                 .toList();
     }
 
-    private CompletableFuture<RedriveOutcome> beginChosen(RedriveStepExecutor steps, Long... offsets) {
-        return bench.queues().redriveChosen(QUEUE, Map.of(letters, Set.of(offsets)), steps);
+    private CompletableFuture<RedriveOutcome> beginChosen(RedriveActions actions, Long... offsets) {
+        return runner.redriveChosen(actions, Map.of(letters, Set.of(offsets)));
     }
 
     private long redriveChosen(Long... offsets) {
-        RedriveOutcome outcome = cluster.await(beginChosen(steps(), offsets));
+        RedriveOutcome outcome = cluster.await(beginChosen(actions(), offsets));
         assertThat(outcome.failure()).isEmpty();
         assertThat(outcome.skipped()).isZero();
         return outcome.offered();
@@ -283,7 +297,7 @@ final class QueueRedriveTest {
     @Test
     void aChosenLetterThatAClientHasRedrivenIsNotOfferedAgain() {
         kill(orders, 3);
-        committed.put(letters, new RedriveEvent.GroupOffset(2, false));
+        committed.put(letters, new RedrivePositions.GroupOffset(2, false));
 
         assertThat(redriveChosen(1L, 2L)).isEqualTo(1);
         assertThat(accept(orders)).containsExactly(2L);
@@ -295,8 +309,8 @@ final class QueueRedriveTest {
         kill(orders, 2);
         bench.produce(letters, List.of("no letter"));
 
-        RedriveEvent.Failed failed =
-                cluster.await(beginChosen(steps(), 0L, wrong)).failure().orElseThrow();
+        Failure failed =
+                cluster.await(beginChosen(actions(), 0L, wrong)).failure().orElseThrow();
 
         assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(failed.message()).contains("offset " + wrong + " of partition 0");
@@ -304,12 +318,35 @@ final class QueueRedriveTest {
     }
 
     @Test
+    void aBrokerThatRunsTooManyRedrivesRefusesTheNextUntilOneEnds() {
+        kill(orders, 1);
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        RedriveActions slow = new InterceptedRedriveActions(actions(), (request, action) -> {
+            Task.await(answer);
+            throw new RequestFailedException(ErrorCode.UNAVAILABLE, "no leader");
+        });
+        for (int i = 0; i < 256; i++) {
+            assertThat(begin(slow)).isNotDone();
+        }
+
+        assertThat(begin(actions()).resultNow().failure().orElseThrow().code()).isEqualTo(ErrorCode.BUSY);
+
+        answer.complete(null);
+        cluster.pass(100);
+        assertThat(redrive()).containsExactly(1L, 0L, 0L);
+    }
+
+    @Test
     void aChosenRedriveWhoseAnswerIsLostCanBeRepeated() {
         kill(orders, 3);
-        RedriveStepExecutor real = steps();
-        RedriveEvent lost = new RedriveEvent.Failed(ErrorCode.UNAVAILABLE, "lost");
-        RedriveStepExecutor losing =
-                step -> real.run(step).thenApply(event -> step instanceof RedriveStep.OfferChosen ? lost : event);
+        RedriveActions real = actions();
+        RedriveActions losing = new InterceptedRedriveActions(real, (request, action) -> {
+            Object result = action.get();
+            if (request instanceof RedriveActions.Offer) {
+                throw new RequestFailedException(ErrorCode.UNAVAILABLE, "lost");
+            }
+            return result;
+        });
         assertThat(cluster.await(beginChosen(losing, 1L)).failure()).isPresent();
         cluster.restartAll();
         assertThat(accept(orders)).containsExactly(1L);

@@ -116,7 +116,8 @@ final class TransactionalCluster implements Clock {
 
     Optional<Failure> queueAbsence = Optional.empty();
 
-    private final EventLoop loop = EventLoop.withoutThread("all", this, () -> this.hasWork = true);
+    private final EventLoop loop =
+            EventLoop.withoutThread("all", this, () -> this.hasWork = true).allowTasks();
     private final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
     private final Map<BrokerId, Member> members = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
@@ -353,6 +354,10 @@ final class TransactionalCluster implements Clock {
         }
         assertThat(future).isDone();
         return future.join();
+    }
+
+    public EventLoop taskLoop() {
+        return loop;
     }
 
     void pass(long ms) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.redrive;
 
+import io.lograft.model.Failure;
 import java.util.Optional;
 
 /**
@@ -12,8 +13,4 @@ import java.util.Optional;
  * @param postponed the dead letters whose source topic is deleted, but can be restored
  */
 public record RedriveOutcome(
-        Optional<RedriveEvent.Failed> failure,
-        Optional<RedriveCursor> resume,
-        long offered,
-        long skipped,
-        long postponed) {}
+        Optional<Failure> failure, Optional<RedriveCursor> resume, long offered, long skipped, long postponed) {}

@@ -2,7 +2,6 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
-import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
@@ -11,10 +10,7 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueWorkerKind;
-import io.lograft.broker.queue.redrive.DeadLetterRedrive;
-import io.lograft.broker.queue.redrive.RedriveCursor;
-import io.lograft.broker.queue.redrive.RedriveOutcome;
-import io.lograft.broker.queue.redrive.SelectiveRedriveProcedure;
+import io.lograft.broker.queue.redrive.RedriveActions;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.WorkerSession;
@@ -39,9 +35,7 @@ import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -200,8 +194,7 @@ public final class BrokerQueueService implements QueueOperations {
                     ErrorCode.INVALID_REQUEST,
                     "the position of a redrive needs metadata version " + Feature.BROKER_REDRIVES.version()));
         }
-        return ClusterRedriveStepExecutor.advance(context, queue, letters, next)
-                .thenApply(QueuePeerMessageCodec::report);
+        return ClusterRedriveActions.advance(context, queue, letters, next).thenApply(QueuePeerMessageCodec::report);
     }
 
     @Override
@@ -213,24 +206,9 @@ public final class BrokerQueueService implements QueueOperations {
         return removed.thenApply(QueuePeerMessageCodec::report);
     }
 
-    /** The steps of a redrive, for {@link #redrive}. Only from {@link Feature#BROKER_REDRIVES} on. */
-    public RedriveStepExecutor redriveSteps(String queue, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
-        return new ClusterRedriveStepExecutor(context, queue, barrier, group);
-    }
-
-    /** Runs one call of a redrive over this dead-letter topic. */
-    public CompletableFuture<RedriveOutcome> redrive(
-            String queue, TopicImage letters, Optional<RedriveCursor> resume, RedriveStepExecutor steps) {
-        EventLoop loop = context.loopOf(queue);
-        DeadLetterRedrive core = new DeadLetterRedrive(
-                letters.id(), letters.partitions().size(), resume, loop.clock().nowMs());
-        return new RedriveRunner(core, steps, loop).begin();
-    }
-
-    /** Redrives the letters at these offsets of the dead-letter topic's partitions. */
-    public CompletableFuture<RedriveOutcome> redriveChosen(
-            String queue, Map<PartitionId, Set<Long>> letters, RedriveStepExecutor steps) {
-        return new RedriveRunner(new SelectiveRedriveProcedure(letters), steps, context.loopOf(queue)).begin();
+    /** Returns the actions for a {@link RedriveRunner}. Only from {@link Feature#BROKER_REDRIVES} on. */
+    public RedriveActions redriveActions(String queue, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
+        return new ClusterRedriveActions(context, queue, barrier, group);
     }
 
     @Override

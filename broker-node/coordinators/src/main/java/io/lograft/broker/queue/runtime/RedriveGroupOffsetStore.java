@@ -1,9 +1,10 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.model.PartitionId;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 
 /**
  * Reads and commits the progress of a redrive, which offers the dead letters of a queue to its consumers again. The
@@ -11,12 +12,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Either a client or a broker can run a redrive. A client keeps its progress in that group. A broker honours the
  * group's offsets, and commits its own progress there too, so that mirrors copy the progress to other clusters along
- * with the other group offsets. The returned futures never fail.
+ * with the other group offsets. The methods run in a task, and throw {@link RequestFailedException}.
  */
 public interface RedriveGroupOffsetStore {
-    /** Returns {@link RedriveEvent.Positions} with only the group's offsets, or a failure. */
-    CompletableFuture<RedriveEvent> offsets(String queue);
+    Map<PartitionId, RedrivePositions.GroupOffset> offsets(String queue);
 
-    /** Commits the position, and returns {@link RedriveEvent.Stored} or a failure. */
-    CompletableFuture<RedriveEvent> commit(String queue, PartitionId letters, DeadLetterPosition next);
+    void commit(String queue, PartitionId letters, DeadLetterPosition next);
 }

@@ -1,32 +1,63 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.TaskQueue;
+import io.lograft.broker.queue.redrive.DeadLetterRedrive;
+import io.lograft.broker.queue.redrive.RedriveActions;
+import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
-import io.lograft.broker.queue.redrive.RedriveProcedure;
-import io.lograft.broker.queue.redrive.RedriveStep;
+import io.lograft.broker.queue.redrive.SelectiveRedrive;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
- * Runs a redrive, which delivers a queue's dead-lettered records again, by carrying out the steps of a
- * {@link RedriveProcedure} one at a time.
- *
- * <p>Owned by: the event loop on which it runs.
+ * Runs the calls of redrives, which deliver a queue's dead-lettered records again, as tasks. Thread-safe. A failure of
+ * the cluster is a part of the outcome.
  */
-public record RedriveRunner(RedriveProcedure core, RedriveStepExecutor steps, EventLoop loop) {
-    /** Starts the redrive. Callable from any thread. The future never fails. */
-    public CompletableFuture<RedriveOutcome> begin() {
-        CompletableFuture<RedriveOutcome> outcome = new CompletableFuture<>();
-        loop.execute(() -> take(core.begin(), outcome));
-        return outcome;
+public final class RedriveRunner {
+    /** Further calls fail with BUSY, which clients retry. */
+    private static final int CALLS_MAX = 256;
+
+    private final Clock clock;
+    private final TaskQueue calls;
+    private final Semaphore room = new Semaphore(CALLS_MAX);
+
+    /** The loop must not be one of the queues', which carry records. */
+    public RedriveRunner(EventLoop loop) {
+        this.clock = loop.clock();
+        this.calls = new TaskQueue(loop, CALLS_MAX);
     }
 
-    private void take(RedriveStep step, CompletableFuture<RedriveOutcome> outcome) {
-        if (step instanceof RedriveStep.Finish finish) {
-            outcome.complete(finish.outcome());
-        } else {
-            var unused = steps.run(step)
-                    .thenAccept(event ->
-                            loop.execute(() -> take(core.on(event, loop.clock().nowMs()), outcome)));
+    /** Runs one call of a redrive over this dead-letter topic. */
+    public CompletableFuture<RedriveOutcome> redrive(
+            RedriveActions actions, TopicImage letters, Optional<RedriveCursor> resume) {
+        return runIfRoom(
+                resume,
+                () -> new DeadLetterRedrive(
+                                actions, letters.id(), letters.partitions().size(), resume)
+                        .run(clock::nowMs));
+    }
+
+    /** Redrives the letters at these offsets of the dead-letter topic's partitions. */
+    public CompletableFuture<RedriveOutcome> redriveChosen(
+            RedriveActions actions, Map<PartitionId, Set<Long>> letters) {
+        return runIfRoom(Optional.empty(), () -> new SelectiveRedrive(actions, letters).run());
+    }
+
+    private CompletableFuture<RedriveOutcome> runIfRoom(Optional<RedriveCursor> resume, Supplier<RedriveOutcome> call) {
+        if (!room.tryAcquire()) {
+            Failure busy = new Failure(ErrorCode.BUSY, CALLS_MAX + " redrives are running on this broker");
+            return CompletableFuture.completedFuture(new RedriveOutcome(Optional.of(busy), resume, 0, 0, 0));
         }
+        return calls.supply(call).whenComplete((outcome, failure) -> room.release());
     }
 }

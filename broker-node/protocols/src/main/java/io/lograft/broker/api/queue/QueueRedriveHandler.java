@@ -4,12 +4,13 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
+import io.lograft.broker.queue.redrive.RedriveActions;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
-import io.lograft.broker.queue.redrive.SelectiveRedriveProcedure;
+import io.lograft.broker.queue.redrive.SelectiveRedrive;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.RedriveGroupOffsetStore;
 import io.lograft.broker.queue.runtime.RedriveMessageCodec;
-import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.metadata.command.Feature;
@@ -34,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
  * future carries the gRPC status to send to the client. Thread-safe.
  */
 public record QueueRedriveHandler(
-        BrokerQueueService queues, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
+        BrokerQueueService queues, RedriveRunner runner, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
     static boolean isServedIn(ClusterImage image) {
         return image.supports(Feature.BROKER_REDRIVES);
     }
@@ -64,26 +65,26 @@ public record QueueRedriveHandler(
         }
         TopicImage deadLetterTopic = image.topic(name)
                 .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNKNOWN_TOPIC, "no topic '" + name + "'"));
-        RedriveStepExecutor steps = queues.redriveSteps(queue, barrier, group);
+        RedriveActions actions = queues.redriveActions(queue, barrier, group);
         return (request.getLettersCount() == 0
-                        ? queues.redrive(queue, deadLetterTopic, RedriveMessageCodec.decode(request.getResume()), steps)
-                        : queues.redriveChosen(queue, chosen(request, deadLetterTopic), steps))
+                        ? runner.redrive(actions, deadLetterTopic, RedriveMessageCodec.decode(request.getResume()))
+                        : runner.redriveChosen(actions, chosen(request, deadLetterTopic)))
                 .thenApply(QueueRedriveHandler::response);
     }
 
     private static Map<PartitionId, Set<Long>> chosen(RedriveQueueRequest request, TopicImage deadLetterTopic) {
-        if (request.getLettersCount() > SelectiveRedriveProcedure.LETTERS_MAX) {
+        if (request.getLettersCount() > SelectiveRedrive.LETTERS_MAX) {
             throw GrpcErrors.exception(
                     ErrorCode.INVALID_REQUEST,
                     request.getLettersCount() + " dead letters are chosen, and a redrive takes at most "
-                            + SelectiveRedriveProcedure.LETTERS_MAX);
+                            + SelectiveRedrive.LETTERS_MAX);
         }
         Map<PartitionId, Set<Long>> chosen = new HashMap<>();
         for (RedriveQueueRequest.ChosenLetter letter : request.getLettersList()) {
             if (letter.getPartition() < 0
                     || letter.getPartition() >= deadLetterTopic.partitions().size()
                     || letter.getOffset() < 0
-                    || letter.getOffset() > Long.MAX_VALUE - SelectiveRedriveProcedure.LETTERS_MAX) {
+                    || letter.getOffset() > Long.MAX_VALUE - SelectiveRedrive.LETTERS_MAX) {
                 throw GrpcErrors.exception(
                         ErrorCode.INVALID_REQUEST,
                         "topic '" + deadLetterTopic.name() + "' has no offset " + letter.getOffset() + " in partition "
@@ -103,7 +104,7 @@ public record QueueRedriveHandler(
                 .setSkipped(outcome.skipped())
                 .setPostponed(outcome.postponed());
         outcome.resume().map(RedriveMessageCodec::encode).ifPresent(response::setResume);
-        outcome.failure().ifPresent(failed -> response.setFailure(GrpcItemFailureBuilder.of(failed.failure())));
+        outcome.failure().ifPresent(failed -> response.setFailure(GrpcItemFailureBuilder.of(failed)));
         return response.build();
     }
 }

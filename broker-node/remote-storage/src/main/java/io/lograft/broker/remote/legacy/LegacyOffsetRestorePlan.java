@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.legacy;
 
-import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.legacy.BackedUpGroupCheckpoints.Checkpoint;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
@@ -75,7 +75,7 @@ public final class LegacyOffsetRestorePlan {
      * neither the records that the redrive has opened, nor their letters.
      */
     private BackedUpGroupOffset notAheadOfItsQueue(BackedUpGroupOffset offset) {
-        if (!offset.metadata().equals(RedriveEvent.GroupOffset.COPY_TEXT)) {
+        if (!offset.metadata().equals(RedrivePositions.GroupOffset.COPY_TEXT)) {
             return offset;
         }
         return offset.upTo(queues.getOrDefault(offset.group().replaceFirst("\\.redrive$", ""), List.of()).stream()

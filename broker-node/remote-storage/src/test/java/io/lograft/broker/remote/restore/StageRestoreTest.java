@@ -4,7 +4,7 @@ import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
@@ -81,8 +81,7 @@ final class StageRestoreTest {
     }
 
     private OffsetRestorePlan plan(RemoteExtent input, RemoteExtent output) {
-        LoadedClusterBackup backup =
-                RestoreRig.backupOf(broker, "cluster");
+        LoadedClusterBackup backup = RestoreRig.backupOf(broker, "cluster");
         ClusterRestorePlan topics = new ClusterRestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
@@ -152,8 +151,7 @@ final class StageRestoreTest {
             work(1);
         }
 
-        LoadedClusterBackup backup =
-                RestoreRig.backupOf(broker, "cluster");
+        LoadedClusterBackup backup = RestoreRig.backupOf(broker, "cluster");
         assertThat(backup.groups().stages().getFirst().checkpoints()).hasSizeBetween(10, 33);
         assertThat(restoredOffset(2)).isEqualTo(2);
         assertThat(restoredOffset(100)).isBetween(95L, 100L);
@@ -197,7 +195,7 @@ final class StageRestoreTest {
         kind = BackupObjectKeys.QUEUES;
         work(2);
         BackedUpGroupOffset copy =
-                new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedriveEvent.GroupOffset.COPY_TEXT);
+                new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedrivePositions.GroupOffset.COPY_TEXT);
         broker.store.objects.put(
                 new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
                 new LegacyOffsetBackup(List.of(copy), Optional.empty()).encode());

@@ -24,11 +24,12 @@ import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.queue.redrive.RedriveActions;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
-import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
@@ -96,6 +97,7 @@ final class CombinedBroker {
     private final Map<InternalTopic, CoordinatorTopic> internalTopics = new EnumMap<>(InternalTopic.class);
     private final AsyncObjectStore store;
     private final EventLoop remoteLoop;
+    private final RedriveRunner redrives;
     private final ClusterTaskRunner tasks;
     private final RemoteLogScheduler uploads;
     private final ProduceBatchDispatcher.Environment intakes;
@@ -119,6 +121,7 @@ final class CombinedBroker {
         barrier = () -> session.barrier().thenAccept(index -> {});
 
         remoteLoop = process.threads().taskLoop("remote", member.clocks());
+        redrives = new RedriveRunner(process.threads().taskLoop("redrive", member.clocks()));
         tasks = new ClusterTaskRunner(process.brokerId(), session::image, remoteLoop, BrokerMetrics.NONE);
         BucketLease lease = new BucketLease(
                 session::registration,
@@ -279,7 +282,7 @@ final class CombinedBroker {
                         new QueueSettingsView(state, settings()),
                         this::submit,
                         new DeadLetterTopicAuthorizer(deadLetterTopics(), queues),
-                        new QueueRedriveHandler(queues, barrier, redriveGroup()),
+                        new QueueRedriveHandler(queues, redrives, barrier, redriveGroup()),
                         loops));
     }
 
@@ -367,8 +370,8 @@ final class CombinedBroker {
 
     /** One call of a redrive. */
     CompletableFuture<RedriveOutcome> redrive(String queue, TopicImage letters, Optional<RedriveCursor> resume) {
-        RedriveStepExecutor steps = run.mistake().forRedrives(queues.redriveSteps(queue, barrier, redriveGroup()));
-        return queues.redrive(queue, letters, resume, steps);
+        RedriveActions actions = run.mistake().forRedrives(queues.redriveActions(queue, barrier, redriveGroup()));
+        return redrives.redrive(actions, letters, resume);
     }
 
     private RedriveOffsetCommitter redriveGroup() {

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.api.queue.InterceptedRedriveActions;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.queue.DeadRecordReference;
 import io.lograft.broker.queue.ParsedDeadLetter;
-import io.lograft.broker.queue.redrive.RedriveEvent;
-import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.queue.redrive.RedriveActions;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -151,20 +151,22 @@ enum CombinedMistake {
                         .toList();
     }
 
-    /** The steps of a redrive. */
-    RedriveStepExecutor forRedrives(RedriveStepExecutor real) {
+    /** The actions of a redrive. */
+    RedriveActions forRedrives(RedriveActions real) {
         if (this != LETTERS_NAME_ONLY_THE_OFFSET) {
             return real;
         }
-        return step -> real.run(step)
-                .thenApply(event -> event instanceof RedriveEvent.DeadLettersRead read
-                        ? new RedriveEvent.DeadLettersRead(
-                                read.letters().stream()
-                                        .map(CombinedMistake::withoutEvidence)
-                                        .toList(),
-                                read.next(),
-                                read.endOffset())
-                        : event);
+        return new InterceptedRedriveActions(real, (request, action) -> {
+            Object result = action.get();
+            return result instanceof RedriveActions.Letters read
+                    ? new RedriveActions.Letters(
+                            read.letters().stream()
+                                    .map(CombinedMistake::withoutEvidence)
+                                    .toList(),
+                            read.next(),
+                            read.endOffset())
+                    : result;
+        });
     }
 
     private static ParsedDeadLetter withoutEvidence(ParsedDeadLetter letter) {
