@@ -1,10 +1,12 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.concurrent.TaskQueue;
+import io.lograft.broker.host.scrub.Scrub;
 import io.lograft.broker.host.scrub.ScrubConfig;
-import io.lograft.broker.host.scrub.ScrubCore;
 import io.lograft.broker.host.scrub.ScrubProgress;
-import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.SegmentVerificationResult;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFault;
@@ -12,20 +14,21 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Scrubs one log directory: verifies its replicas in the background, and reports damage to the {@link LogDirectoryRepairer}.
- * {@link ScrubCore} chooses the steps; this class executes them, pauses between them, and stores the progress. Owned by: the
- * directory's scrub thread, except for the public methods.
+ * {@link Scrub} chooses the steps; this class executes them on the directory's scrub thread, pauses between them, and stores
+ * the progress. Owned by: the scrub's loop, except for the public methods.
  *
  * <p>A pass reads all local records, paced by {@code log.scrub.bytes.per.second}. A step reads about 1 MiB, and a
  * restart continues the pass.
@@ -35,18 +38,10 @@ public final class LogDirectoryScrubber {
     private static final String FILE = "scrub-checkpoint";
     private static final long STORE_MS = 30_000;
 
-    /** The phases follow each other in this order. {@link ScrubCore} has the phases of a pass. */
-    private enum Phase {
-        /** The broker is starting, so a change of the rate has no effect yet. */
-        CREATED,
-        /** The checkpoint is read as soon as the rate is not 0. */
-        STARTED,
-        /** The checkpoint is read, and the core exists. Each step schedules the next, unless the rate is 0. */
-        RUNNING
-    }
-
     private final RepairService.Context broker;
     private final LogDirectoryRegistry.Host host;
+    private final EventLoop loop;
+    private final TaskQueue task;
     private final Executor thread;
     private final Supplier<ScrubConfig> config;
     private final LogDirectoryRepairer repairer;
@@ -55,12 +50,12 @@ public final class LogDirectoryScrubber {
 
     private volatile ScrubProgress progress = ScrubProgress.NONE;
     private volatile long enabledSinceMs;
-    private volatile Phase phase = Phase.CREATED;
+    private volatile boolean isStarted;
 
-    /** Counts the rates so far. A step that was scheduled under an earlier rate does not run. */
-    private int rateNumber;
+    /** Completes if the rate changes during the current pause. */
+    private CompletableFuture<Void> rateChange = new CompletableFuture<>();
 
-    private ScrubCore core;
+    private long firstPassAtMs;
     private ScrubProgress stored;
     private long storedMs;
     private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
@@ -68,29 +63,31 @@ public final class LogDirectoryScrubber {
     LogDirectoryScrubber(
             RepairService.Context broker,
             LogDirectoryRegistry.Host host,
+            EventLoop loop,
             Executor thread,
             Supplier<ScrubConfig> config,
             LogDirectoryRepairer repairer) {
         this.broker = broker;
         this.host = host;
+        this.loop = loop;
+        this.task = new TaskQueue(loop, 1);
         this.thread = thread;
         this.config = config;
         this.repairer = repairer;
-        this.clock = broker.loop().clock();
+        this.clock = loop.clock();
         this.enabledSinceMs = clock.nowMs();
     }
 
     /** Starts the scrub, which runs as long as the repairer does and the rate is not 0. Any thread. */
     void start() {
-        Check.transition(phase == Phase.CREATED, phase, Phase.STARTED, "the scrub");
-        phase = Phase.STARTED;
+        isStarted = true;
         rateChanged();
     }
 
     /** Ends the pause that the former rate has caused. Any thread. */
     void rateChanged() {
-        if (phase != Phase.CREATED && isEnabled()) {
-            thread.execute(this::resume);
+        if (isStarted && isEnabled()) {
+            loop.execute(this::resume);
         }
     }
 
@@ -99,48 +96,78 @@ public final class LogDirectoryScrubber {
     }
 
     private void resume() {
-        rateNumber++;
         enabledSinceMs = clock.nowMs();
-        if (phase != Phase.RUNNING) {
-            loadCheckpoint();
+        if (task.isIdle()) {
+            task.execute(this::run);
+        } else {
+            rateChange.complete(null);
         }
-        continueAfter(config.get().restMs());
     }
 
-    private void loadCheckpoint() {
-        Check.transition(phase == Phase.STARTED, phase, Phase.RUNNING, "the scrub");
-        stored = read();
+    private void run() {
+        stored = Task.offload(thread, this::read);
         storedMs = clock.nowMs();
-        progress = stored;
-        core = new ScrubCore(
-                () -> host.replicas().replicas().stream().map(ReplicaRuntime::id),
-                config.get().intervalMs(),
-                storedMs + config.get().startDelayMs(),
-                stored);
-        phase = Phase.RUNNING;
+        firstPassAtMs = storedMs + config.get().startDelayMs();
+        Scrub scrub = new Scrub(new Directory(), config.get().intervalMs(), stored);
+        while (true) {
+            scrub.restAndScrub();
+        }
     }
 
-    private void continueAfter(long pauseMs) {
-        int scheduledUnder = rateNumber;
-        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(() -> step(scheduledUnder))));
+    private final class Directory implements Scrub.Directory {
+        @Override
+        public Stream<PartitionId> replicas() {
+            return host.replicas().replicas().stream().map(ReplicaRuntime::id);
+        }
+
+        @Override
+        public boolean isReady() {
+            return clock.nowMs() >= firstPassAtMs && isAllowed();
+        }
+
+        @Override
+        public Scrub.Step verify(ScrubProgress.Point point) {
+            return Task.offload(thread, () -> verifyOnThread(point));
+        }
+
+        @Override
+        public void record(ScrubProgress reached) {
+            store(reached);
+        }
+
+        @Override
+        public void pauseAfter(int sizeBytes) {
+            pause(config.get().pauseMs(sizeBytes));
+        }
+
+        @Override
+        public void rest() {
+            pause(config.get().restMs());
+        }
+
+        @Override
+        public long wallMs() {
+            return clock.wallMs();
+        }
     }
 
-    private void onThread(Runnable task) {
+    /** A new rate replaces the pause by a rest. It does not end while the rate is 0, or once the repairer has stopped. */
+    private void pause(long ms) {
+        boolean hasNewRate = sleep(ms);
+        while (hasNewRate || !isEnabled() || !repairer.isRunning()) {
+            hasNewRate = sleep(config.get().restMs());
+        }
+    }
+
+    private boolean sleep(long ms) {
+        rateChange = new CompletableFuture<>();
+        return Task.awaitUpTo(ms, rateChange);
+    }
+
+    private void onThread(Runnable work) {
         if (repairer.isRunning()) {
-            thread.execute(task);
+            thread.execute(work);
         }
-    }
-
-    /** Asks the core where to verify, stores the progress so far, verifies, and pauses as long as the rate demands. */
-    private void step(int scheduledUnder) {
-        Check.that(phase == Phase.RUNNING, "the scrub takes a step before it has read its checkpoint");
-        if (scheduledUnder != rateNumber || !isEnabled()) {
-            return;
-        }
-        Optional<ScrubProgress.Point> next = isAllowed() ? core.next(clock.nowMs(), clock.wallMs()) : Optional.empty();
-        store();
-        continueAfter(next.map(point -> config.get().pauseMs(verify(point)))
-                .orElse(config.get().restMs()));
     }
 
     /** Returns true if this broker is live and the metadata version supports repairs, which older brokers cannot serve. */
@@ -152,15 +179,13 @@ public final class LogDirectoryScrubber {
                         .isPresent();
     }
 
-    /** Verifies some batches, and returns their size. */
-    private int verify(ScrubProgress.Point point) {
+    private Scrub.Step verifyOnThread(ScrubProgress.Point point) {
         ReplicaRuntime replica = host.replicas()
                 .replica(point.id())
                 .filter(running -> !running.hasFailed())
                 .orElse(null);
         if (replica == null) {
-            core.skip();
-            return 0;
+            return Scrub.Step.skipped(point);
         }
         try {
             SegmentVerificationResult run =
@@ -171,16 +196,15 @@ public final class LogDirectoryScrubber {
             if (run.endsSegmentWithUnusableFile()) {
                 repairer.suspect(replica, run.nextOffset() - 1);
             }
-            core.verified(run.nextOffset(), replica.log().logEndOffset());
-            return run.sizeBytes();
+            return new Scrub.Step(run.nextOffset(), replica.log().logEndOffset(), run.sizeBytes());
         } catch (IOException failed) {
             // A file that was closed meanwhile, or a lack of descriptors, is tried again.
             if (!(failed instanceof ClosedChannelException || DiskFault.of(failed) == DiskFault.SHORTAGE)) {
                 LOG.error("{}: the scrub cannot verify this replica: {}", replica.name(), DiskFault.describe(failed));
                 replica.readFailed(failed);
-                core.skip();
+                return Scrub.Step.skipped(point);
             }
-            return 0;
+            return Scrub.Step.repeated(point);
         }
     }
 
@@ -197,8 +221,7 @@ public final class LogDirectoryScrubber {
         }
     }
 
-    private void store() {
-        ScrubProgress now = core.progress();
+    private void store(ScrubProgress now) {
         progress = now;
         boolean isDue = clock.nowMs() - storedMs >= STORE_MS || now.endedMs() != stored.endedMs();
         if (isDue && !now.equals(stored) && storing.isDone()) {

@@ -74,13 +74,14 @@ public final class RepairService implements HostedReplicas.Repairs {
         controller = broker.controller();
         sources = new RepairSourceClient(broker, this::verify);
         keptCopies = new KeptCopyHandler(hosts, threads);
+        EventLoop scrubLoop = threads.taskLoop("scrub-tasks", broker.loop().clock());
         for (LogDirectoryRegistry.Host host : hosts.all()) {
             Executor scrubThread = threads.workers("scrub", 1);
             LogDirectoryRepairer repairer =
                     new LogDirectoryRepairer(broker, host, threads.workers("repair", 1), sources, () -> this.config);
             repairers.put(host.id(), repairer);
             verifiers.put(host.id(), new VerifyReplicaHandler(scrubThread, repairer));
-            scrubs.add(new LogDirectoryScrubber(broker, host, scrubThread, () -> this.config, repairer));
+            scrubs.add(new LogDirectoryScrubber(broker, host, scrubLoop, scrubThread, () -> this.config, repairer));
         }
     }
 

@@ -129,9 +129,16 @@ class ScrubScenarioTest {
         tell(new ScrubConfig(32 << 10, 4_000), () -> {
             pass(28_000);
             assertThat(scrub(1).verifiedBytes()).isBetween(10_000L, 17 * 2_048L);
-            // The progress is stored every 30 seconds, and the first pass may be shorter than that.
-            cluster.await("the second pass", () -> scrub(1).progress().endedMs() > 0);
-            pass(40_000);
+            // The progress is stored every 30 seconds, and so many records of one replica take more than twice as long.
+            for (int seconds = 0;
+                    scrub(1).progress()
+                            .pass()
+                            .filter(point -> point.offset() > 1_700)
+                            .isEmpty();
+                    seconds++) {
+                assertThat(seconds).as("the wait for a long pass").isLessThan(300);
+                pass(1_000);
+            }
             ScrubProgress before = scrub(1).progress();
             cluster.machine(1).crash();
             cluster.machine(1).start();

@@ -1,5 +1,5 @@
 /**
  * Decides what the scrub of a log directory reads next. The entry is {@link
- * io.lograft.broker.host.scrub.ScrubCore}. The package is pure, and its shell is {@code LogDirectoryScrubber}.
+ * io.lograft.broker.host.scrub.Scrub}. The package is pure, and {@code LogDirectoryScrubber} runs it as a task.
  */
 package io.lograft.broker.host.scrub;
