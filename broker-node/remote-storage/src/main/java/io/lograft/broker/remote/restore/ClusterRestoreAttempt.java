@@ -8,14 +8,16 @@ import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
-import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.MetadataBackupRestorer;
+import io.lograft.metadata.control.OffsetGapPlanner;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -72,36 +74,45 @@ final class ClusterRestoreAttempt {
         this.backup = backup;
         this.targets = targets;
         RestorableRemoteLogFinder finder = RestorableRemoteLogFinder.in(backup, context);
-        HeldRecordRecovery heldRecords = new HeldRecordRecovery(context.bucket(), backup.point().content());
+        HeldRecordRecovery heldRecords =
+                new HeldRecordRecovery(context.bucket(), backup.point().content());
         List<RestorableRemoteLogFinder.Found> newest = finder.all();
         List<RestorableRemoteLogFinder.Found> found = heldRecords.applyToAll(newest);
         HeldRecordRecovery.note(newest, found).ifPresent(notes::add);
-        List<RestorableRemoteLog> logs = found.stream().flatMap(one -> one.log().stream()).toList();
+        List<RestorableRemoteLog> logs =
+                found.stream().flatMap(one -> one.log().stream()).toList();
         int uploadedEpoch = logs.stream()
                 .flatMap(log -> log.pointer().extent().epochs().stream())
                 .mapToInt(EpochStart::epoch)
                 .reduce(0, Math::max);
         this.copier = new RestoreManifestCopier(context, finder, heldRecords);
         this.wallMs = context.clock().wallMs();
-        this.numberingMs = MetadataBackupRestorer.numberingMs(backup.image(), uploadedEpoch, backup.metadata().timeMs(), wallMs);
+        this.numberingMs = MetadataBackupRestorer.numberingMs(
+                backup.image(), uploadedEpoch, backup.metadata().timeMs(), wallMs);
         this.plan = new ClusterRestorePlan(
-                backup.image(), found, numberingMs, new RestoredSettings(backup.image(), image()).topicDefaults(cleanup));
+                backup.image(),
+                found,
+                numberingMs,
+                new RestoredSettings(backup.image(), image()).topicDefaults(cleanup));
         this.unverifiedCount = RestorableRemoteLog.unverifiedCount(logs);
         this.whyNoTakeOver = finder.takeOverBlockedReason(found).filter(why -> wantsTakeOver);
         this.takesOver = wantsTakeOver && whyNoTakeOver.isEmpty();
     }
 
-    /** Restores what the cluster still lacks. The first and the last command record the restore's state in the metadata. */
+    /**
+     * Restores what the cluster still lacks, by the constructor's plan. Begin and Finish record the restore's state in
+     * the metadata. If another broker finishes first, the remaining steps do nothing.
+     */
     void execute() {
         isExecuted = true;
         scheduleVerification();
-        int jumpCount = claimNumber();
+        int jumpCount = claimJumpCount();
         restoreSchemas(jumpCount);
         submit(new RestoreStep.Begin(
                 backup.image().clusterId(), MetadataBackupRestorer.nextProducerId(backup.image(), numberingMs)));
         restoreSettingsAndAccess();
         copyManifests();
-        adoptStarts();
+        adoptLogStarts();
         createTopics(jumpCount);
         restoreOffsets();
         finish(context, backup.image(), takesOver);
@@ -134,7 +145,7 @@ final class ClusterRestoreAttempt {
     }
 
     /** Returns how many times offsets and schema ids jump ahead, so that none is reused. It is 0 if they cannot jump. */
-    private int claimNumber() {
+    private int claimJumpCount() {
         return image().supports(Feature.OFFSET_JUMPS) && isUnfinished()
                 ? new RestoreNumberAllocator(context.bucket()).claim(image().clusterId(), backup.lastKnownRestore())
                 : 0;
@@ -164,13 +175,15 @@ final class ClusterRestoreAttempt {
                 .flatMap(topic -> topic.logs().stream())
                 .filter(log -> lacksPointer(log.id()))
                 .toList();
-        inBatches(logs, batch -> adopt(Task.each(batch, RestoreBucketLister.CONCURRENCY, copier::of).stream()
-                .flatMap(Optional::stream)
-                .toList()));
+        inBatches(
+                logs,
+                batch -> adopt(Task.each(batch, RestoreBucketLister.CONCURRENCY, copier::of).stream()
+                        .flatMap(Optional::stream)
+                        .toList()));
     }
 
     /** A partition whose records have expired while the store was down has a start, but no manifest. */
-    private void adoptStarts() {
+    private void adoptLogStarts() {
         adopt(backup.image().remote().logs().stream()
                 .filter(pointer -> !pointer.hasManifest() && pointer.extent().endOffset() > 0)
                 .filter(pointer -> lacksPointer(pointer.id()))
@@ -179,7 +192,8 @@ final class ClusterRestoreAttempt {
 
     private boolean lacksPointer(PartitionId id) {
         ClusterImage image = image();
-        return RestoreMetadataCommandHandler.isNew(image, id.topic()) && image.remote().log(id).generation() == 0;
+        return RestoreMetadataCommandHandler.isNew(image, id.topic())
+                && image.remote().log(id).generation() == 0;
     }
 
     private void adopt(List<RemoteLogRecord> pointers) {
@@ -191,7 +205,8 @@ final class ClusterRestoreAttempt {
         List<DeletedTopicRecord> deleted = missing(plan.deletedTopics(), jumpCount);
         List<DeletedTopicRecord> existing = missing(plan.topics(), jumpCount);
         submitInParts(deleted, part -> new RestoreStep.Adopt(List.of(), part));
-        existing.forEach(topic -> submit(new RestoreStep.Create(topic, context.random().getAsLong())));
+        existing.forEach(
+                topic -> submit(new RestoreStep.Create(topic, context.random().getAsLong())));
     }
 
     private List<DeletedTopicRecord> missing(List<ClusterRestorePlan.PlannedTopic> topics, int jumpCount) {
@@ -272,7 +287,8 @@ final class ClusterRestoreAttempt {
             takenOver.add(saved.clusterId());
             takenOver.addAll(saved.remote().takenOver());
         }
-        OriginRecord origin = new OriginRecord(saved.clusterId(), true, takenOver, takesOver ? context.clock().wallMs() : 0);
+        OriginRecord origin = new OriginRecord(
+                saved.clusterId(), true, takenOver, takesOver ? context.clock().wallMs() : 0);
         context.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Finish(origin)));
     }
 
@@ -283,7 +299,8 @@ final class ClusterRestoreAttempt {
     }
 
     private <T> void submitInParts(List<T> items, Function<List<T>, RestoreStep> step) {
-        for (List<T> part : MetadataCommandSplitter.of(items, some -> new MetadataCommand.RestoreFromStorage(step.apply(some)))) {
+        for (List<T> part :
+                MetadataCommandSplitter.of(items, some -> new MetadataCommand.RestoreFromStorage(step.apply(some)))) {
             if (!part.isEmpty()) {
                 submit(step.apply(part));
             }
