@@ -60,6 +60,7 @@ final class BrokerArchitectureTest {
                     "java.util.zip")
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("DesiredReplicaState"))
+            .or(JavaClass.Predicates.simpleName("Pacer"))
             .or(HasName.Predicates.nameMatching(".*\\.log\\.(LogFolder(\\$State)?|directory\\.SetAsideLogs\\$Log)"))
             .or(JavaClass.Predicates.equivalentTo(RequestFailedException.class))
             .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));

@@ -200,12 +200,6 @@ final class LockedLogDirectoriesTest {
     }
 
     @Test
-    void aCopyKeepsToItsRate() {
-        assertThat(DirectoryMoveRateLimiter.dueNs(50L << 20, 100L << 20)).isEqualTo(500_000_000L);
-        assertThat(DirectoryMoveRateLimiter.dueNs(0, 1)).isZero();
-    }
-
-    @Test
     void theReserveOfADiskIsBounded() throws IOException {
         assertThat(DiskReserve.sizeBytes(160 << 20)).isEqualTo(10 << 20);
         assertThat(DiskReserve.sizeBytes(1L << 40)).isEqualTo(16 << 20);

@@ -1,6 +1,7 @@
 package io.lograft.broker.access;
 
 import io.lograft.access.Quota;
+import io.lograft.broker.budget.Pacer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,25 +27,29 @@ final class QuotaTokenBuckets {
         }
     }
 
-    private final Map<Key, Double> paidAtMs = new ConcurrentHashMap<>();
+    private final Map<Key, Pacer> buckets = new ConcurrentHashMap<>();
 
     void charge(Key key, double amount, long nowMs) {
-        if (paidAtMs.size() >= BUCKETS_MAX) {
+        if (buckets.size() >= BUCKETS_MAX) {
             // Only made-up client ids get here; the broker's memory counts more than their debts.
-            paidAtMs.keySet().removeIf(each -> !each.clientId().isEmpty());
+            buckets.keySet().removeIf(each -> !each.clientId().isEmpty());
         }
-        double costMs = 1_000 * amount / key.quota().value();
-        double fullSinceMs = (double) (nowMs - BURST_MS);
-        paidAtMs.compute(
-                key, (same, before) -> (before == null ? fullSinceMs : Math.max(before, fullSinceMs)) + costMs);
+        // Within the map's lock, a bucket cannot be removed as full before it is charged.
+        buckets.compute(key, (same, before) -> {
+            Pacer bucket = before == null ? new Pacer(key.quota().value(), BURST_MS) : before;
+            bucket.add(amount, nowMs);
+            return bucket;
+        });
     }
 
     long delayMs(Key key, long nowMs) {
-        Double paidMs = paidAtMs.get(key);
-        return paidMs == null ? 0 : Math.max(0, (long) (paidMs - nowMs));
+        Pacer bucket = buckets.get(key);
+        return bucket == null ? 0 : bucket.waitMs(nowMs);
     }
 
     void removeFull(long nowMs) {
-        paidAtMs.values().removeIf(paidMs -> paidMs < nowMs - BURST_MS);
+        for (Key key : buckets.keySet()) {
+            buckets.computeIfPresent(key, (same, bucket) -> bucket.isRested(nowMs) ? null : bucket);
+        }
     }
 }

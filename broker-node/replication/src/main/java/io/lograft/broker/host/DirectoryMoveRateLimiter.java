@@ -1,5 +1,7 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.budget.Pacer;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -10,34 +12,23 @@ import java.util.function.LongSupplier;
  * stops. Used by one thread.
  */
 final class DirectoryMoveRateLimiter implements ReplicaFileCopier.RateLimiter {
-    private static final long NS_PER_SECOND = 1_000_000_000L;
+    private static final long BURST_MS = 100;
 
     /** A long pause is taken in parts of this length, so that a higher rate ends it. */
-    private static final long PAUSE_NS_MAX = NS_PER_SECOND / 5;
+    private static final long PAUSE_MS_MAX = 200;
 
     private final LongSupplier bytesPerSecond;
     private final CountDownLatch stopped;
     private final DirectoryMoveProgress progress;
+    private final Pacer pacer;
     private long bytes;
     private boolean isUnlimited;
-
-    /** The rate in use, and the time and the count of bytes at which it began to apply. */
-    private long rate;
-
-    private long rateSinceNs;
-    private long bytesBeforeRate;
 
     DirectoryMoveRateLimiter(LongSupplier bytesPerSecond, CountDownLatch stopped, DirectoryMoveProgress progress) {
         this.bytesPerSecond = bytesPerSecond;
         this.stopped = stopped;
         this.progress = progress;
-        useRate(bytesPerSecond.getAsLong());
-    }
-
-    private void useRate(long newRate) {
-        rate = newRate;
-        rateSinceNs = System.nanoTime();
-        bytesBeforeRate = bytes;
+        this.pacer = new Pacer((double) bytesPerSecond.getAsLong(), BURST_MS);
     }
 
     /** Removes the limit for the last part of the copy, during which the replica is stopped. */
@@ -52,9 +43,10 @@ final class DirectoryMoveRateLimiter implements ReplicaFileCopier.RateLimiter {
         if (isUnlimited) {
             return stopped.getCount() > 0;
         }
+        pacer.add(count, Clock.SYSTEM.nowMs());
         try {
-            for (long pauseNs = pauseNs(); pauseNs > 0; pauseNs = pauseNs()) {
-                if (stopped.await(Math.min(pauseNs, PAUSE_NS_MAX), TimeUnit.NANOSECONDS)) {
+            for (long pauseMs = pauseMs(); pauseMs > 0; pauseMs = pauseMs()) {
+                if (stopped.await(Math.min(pauseMs, PAUSE_MS_MAX), TimeUnit.MILLISECONDS)) {
                     return false;
                 }
             }
@@ -65,16 +57,8 @@ final class DirectoryMoveRateLimiter implements ReplicaFileCopier.RateLimiter {
         }
     }
 
-    private long pauseNs() {
-        long wanted = bytesPerSecond.getAsLong();
-        if (wanted != rate) {
-            useRate(wanted);
-        }
-        return dueNs(bytes - bytesBeforeRate, rate) - (System.nanoTime() - rateSinceNs);
-    }
-
-    /** How long so many bytes take at that rate. */
-    static long dueNs(long bytes, long bytesPerSecond) {
-        return (long) ((double) bytes / bytesPerSecond * NS_PER_SECOND);
+    private long pauseMs() {
+        pacer.restartAt((double) bytesPerSecond.getAsLong());
+        return pacer.waitMs(Clock.SYSTEM.nowMs());
     }
 }

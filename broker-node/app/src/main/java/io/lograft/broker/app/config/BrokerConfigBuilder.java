@@ -7,6 +7,7 @@ import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.TransactionalIdMemoryBudget;
@@ -309,12 +310,11 @@ final class BrokerConfigBuilder {
     }
 
     private CleanerConfig cleaner() throws ConfigException {
-        Optional<Long> bytesPerSecondMax = values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND);
         return new CleanerConfig(
                 values.value(RetentionSettingTable.CLEANER_ENABLED),
                 heap.plan().bytes(MemoryBudgetCategory.COMPACTION),
                 values.value(RetentionSettingTable.CLEANER_BUFFER_BYTES),
-                bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
+                values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND).orElse(Pacer.UNLIMITED),
                 values.value(RetentionSettingTable.CLEANER_BACKOFF));
     }
 

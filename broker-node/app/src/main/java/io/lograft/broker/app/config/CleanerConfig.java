@@ -11,4 +11,4 @@ import java.time.Duration;
  * @param backoff how long to wait once nothing is due ({@code log.cleaner.backoff.ms})
  */
 public record CleanerConfig(
-        boolean isEnabled, long mapBytesMax, int bufferBytes, double bytesPerSecondMax, Duration backoff) {}
+        boolean isEnabled, long mapBytesMax, int bufferBytes, long bytesPerSecondMax, Duration backoff) {}

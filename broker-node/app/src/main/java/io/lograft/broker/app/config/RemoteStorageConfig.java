@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
@@ -42,9 +43,9 @@ public record RemoteStorageConfig(
         return new RemoteStorageConfig(
                 url,
                 cloud,
-                values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Pacer.UNLIMITED),
                 values.value(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY),
-                values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Pacer.UNLIMITED),
                 values.value(RemoteStorageSettingTable.REMOTE_DELETE_DELAY),
                 values.value(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL),
                 TopicTieredStorageConfig.ofBroker(

@@ -15,7 +15,7 @@ import java.time.Duration;
 public record RunTimeLimits(
         ConnectionLimitsConfig connections,
         SimpleApiLimits simpleApi,
-        double compactionBytesPerSecond,
+        long compactionBytesPerSecond,
         long moveBytesPerSecond,
         long scrubBytesPerSecond,
         long uploadBytesPerSecond,
@@ -29,7 +29,6 @@ public record RunTimeLimits(
                 connections(started.network().connections(), layers),
                 simpleApi(started.simpleApi(), layers),
                 layers.override(RetentionSettingTable.CLEANER_BYTES_PER_SECOND)
-                        .map(Long::doubleValue)
                         .orElse(maintenance.cleaner().bytesPerSecondMax()),
                 layers.override(StorageSettingTable.MOVE_BYTES_PER_SECOND).orElse(maintenance.moveBytesPerSecond()),
                 layers.override(StorageSettingTable.SCRUB_BYTES_PER_SECOND)

@@ -106,31 +106,6 @@ final class CompactionPolicyTest {
     }
 
     @Test
-    void onlyAnotherRateDropsThePauseThatIsOwed() {
-        CompactionThrottle throttle = new CompactionThrottle(1_000);
-        long owedNs = throttle.moved(1_000_000, 0);
-        throttle.limitTo(1_000);
-        assertThat(throttle.moved(0, 0)).isEqualTo(owedNs);
-        throttle.limitTo(2_000);
-        assertThat(throttle.moved(2_000, 0)).isEqualTo(900_000_000L);
-    }
-
-    @Test
-    void theThrottleHoldsTheRate() {
-        CompactionThrottle throttle = new CompactionThrottle(1_000);
-        long nowNs = 5_000_000_000L;
-        long startNs = nowNs;
-        for (int i = 0; i < 100; i++) {
-            nowNs += throttle.moved(100, nowNs);
-        }
-        // 10,000 bytes take ten seconds, less what may come at once.
-        assertThat(nowNs - startNs).isEqualTo(9_900_000_000L);
-        assertThat(throttle.moved(100, nowNs + 60_000_000_000L)).isZero();
-        assertThat(new CompactionThrottle(Double.MAX_VALUE).moved(Long.MAX_VALUE, 0))
-                .isZero();
-    }
-
-    @Test
     void aCheckpointIsKnownToBeDamaged() {
         CompactionCheckpoint checkpoint = new CompactionCheckpoint(123, 77);
         byte[] content = checkpoint.encode();

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.log.compact.CompactionThrottle;
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorFetchSizer;
@@ -31,7 +31,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +53,9 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private static final long RECONNECT_MS = 60_000;
     private static final long STORE_TIMES_MS = 2_000;
 
+    /** A throttled mirror saves up so much idle time. */
+    private static final long BURST_MS = 100;
+
     private final MirrorContext context;
     private final Mirror mirror;
 
@@ -63,7 +65,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     /** In bytes per second; 0 for no limit. */
     private long rate;
 
-    private CompactionThrottle throttle = new CompactionThrottle(Double.MAX_VALUE);
+    private final Pacer pacer = new Pacer((double) Pacer.UNLIMITED, BURST_MS);
     private Map<MirrorPartitionRuntime.Key, MirrorPartitionRuntime> copies = new LinkedHashMap<>();
 
     /** The copies that the metadata want to run, and the image that says so. */
@@ -174,7 +176,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private void throttleTo(long bytesPerSecond) {
         if (bytesPerSecond != rate) {
             rate = bytesPerSecond;
-            throttle = new CompactionThrottle(rate > 0 ? rate : Double.MAX_VALUE);
+            pacer.restartAt((double) (rate > 0 ? rate : Pacer.UNLIMITED));
             heldUntilMs = nowMs();
         }
     }
@@ -324,8 +326,8 @@ final class MirrorFetcher implements MirrorLoop.Work {
         copy.onFetchResult(response, followsOtherRecords);
         if (response instanceof MirrorFetchResult.Records records) {
             if (rate > 0) {
-                long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));
-                heldUntilMs = nowMs() + TimeUnit.NANOSECONDS.toMillis(pauseNs);
+                pacer.add(records.bytes().remaining(), nowMs());
+                heldUntilMs = nowMs() + pacer.waitMs(nowMs());
             }
             return;
         }

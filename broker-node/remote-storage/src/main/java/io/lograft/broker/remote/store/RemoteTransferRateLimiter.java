@@ -1,7 +1,9 @@
 package io.lograft.broker.remote.store;
 
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.EventLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits the byte rate of either uploads to or downloads from remote storage. A transfer waits until the earlier
@@ -11,61 +13,54 @@ public final class RemoteTransferRateLimiter {
     /** A long wait is taken in parts of this length, so that another rate ends it. */
     private static final long WAIT_MS_MAX = 1_000;
 
+    /** A transfer that may begin at a place of the pacer, as counted at this rate. */
+    private record Waiting(long bytes, long rate, double place) {}
+
+    private final Pacer pacer;
+    private final LongAdder totalDelayMs = new LongAdder();
     private volatile long bytesPerSecond;
-    private double nextMs = -Double.MAX_VALUE;
-    private long totalDelayMs;
 
     public RemoteTransferRateLimiter(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
+        this.pacer = new Pacer((double) bytesPerSecond, 0);
     }
 
     public static RemoteTransferRateLimiter unlimited() {
-        return new RemoteTransferRateLimiter(Long.MAX_VALUE);
+        return new RemoteTransferRateLimiter(Pacer.UNLIMITED);
     }
 
     /** Changes the rate. The transfers that are waiting are counted again, at the new rate. */
     public synchronized void limitTo(long newBytesPerSecond) {
-        if (newBytesPerSecond != bytesPerSecond) {
-            bytesPerSecond = newBytesPerSecond;
-            nextMs = -Double.MAX_VALUE;
-        }
+        bytesPerSecond = newBytesPerSecond;
+        pacer.restartAt((double) newBytesPerSecond);
     }
 
-    /** Counts a transfer, and returns a future that completes when it may begin. Call it on the loop. */
+    /** Counts a transfer, and returns a future that completes when it may begin. The loop runs the timers. */
     public CompletableFuture<Void> turn(long bytes, EventLoop loop) {
-        long rate = bytesPerSecond;
-        long nowMs = loop.clock().nowMs();
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        await(new Waiting(bytes, rate, nowMs + reserve(bytes, nowMs)), loop, turn);
+        completeInTurn(count(bytes, loop.clock().nowMs()), loop, turn);
         return turn;
     }
 
-    private record Waiting(long bytes, long rate, long beginMs) {}
+    private synchronized Waiting count(long bytes, long nowMs) {
+        double place = pacer.add((double) bytes, nowMs) - (double) bytes;
+        totalDelayMs.add(pacer.waitMs(place, nowMs));
+        return new Waiting(bytes, bytesPerSecond, place);
+    }
 
-    private void await(Waiting counted, EventLoop loop, CompletableFuture<Void> turn) {
-        long rate = bytesPerSecond;
+    private void completeInTurn(Waiting counted, EventLoop loop, CompletableFuture<Void> turn) {
         long nowMs = loop.clock().nowMs();
-        Waiting waiting = rate == counted.rate()
-                ? counted
-                : new Waiting(counted.bytes(), rate, nowMs + reserve(counted.bytes(), nowMs));
-        if (waiting.beginMs() <= nowMs) {
+        Waiting waiting = counted.rate() == bytesPerSecond ? counted : count(counted.bytes(), nowMs);
+        long waitMs = pacer.waitMs(waiting.place(), nowMs);
+        if (waitMs == 0) {
             turn.complete(null);
         } else {
-            loop.schedule(Math.min(waiting.beginMs() - nowMs, WAIT_MS_MAX), () -> await(waiting, loop, turn));
+            loop.schedule(Math.min(waitMs, WAIT_MS_MAX), () -> completeInTurn(waiting, loop, turn));
         }
     }
 
-    /** Counts a transfer, and returns in how many milliseconds it may begin. */
-    public synchronized long reserve(long bytes, long nowMs) {
-        double beginMs = Math.max((double) nowMs, nextMs);
-        nextMs = beginMs + 1_000.0 * (double) bytes / (double) bytesPerSecond;
-        long delayMs = (long) (beginMs - (double) nowMs);
-        totalDelayMs += delayMs;
-        return delayMs;
-    }
-
     /** The sum of all delays so far. */
-    public synchronized long totalDelayMs() {
-        return totalDelayMs;
+    public long totalDelayMs() {
+        return totalDelayMs.sum();
     }
 }

@@ -41,7 +41,8 @@ final class LostManifestRebuilderTest {
         LostManifestRebuilder rebuilder = new LostManifestRebuilder(calls, lost.extent());
 
         ManualLoop tasks = new ManualLoop();
-        CompletableFuture<List<RemoteObject>> rebuilt = new TaskQueue(tasks.loop(), 1).supply(() -> rebuilder.run(KEYS.prefix(), List.of()));
+        CompletableFuture<List<RemoteObject>> rebuilt =
+                new TaskQueue(tasks.loop(), 1).supply(() -> rebuilder.run(KEYS.prefix(), List.of()));
         tasks.pass(0);
         long retainedMax = 0;
         for (int count = 0; !requests.isEmpty(); count++) {

@@ -1,5 +1,7 @@
 package io.lograft.broker.host.scrub;
 
+import io.lograft.broker.budget.Pacer;
+
 /**
  * The rate limit and interval of the scrub, which verifies each log directory in the background.
  *
@@ -39,8 +41,7 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
 
     /** Returns the pause after a step that has read so much. Without a scrub, a repair's verifications take the default rate. */
     public long pauseMs(int sizeBytes) {
-        return Math.ceilDiv(
-                1_000L * Math.max(sizeBytes, STEP_BYTES_MIN),
-                bytesPerSecond > 0 ? bytesPerSecond : DEFAULT_BYTES_PER_SECOND);
+        long rate = bytesPerSecond > 0 ? bytesPerSecond : DEFAULT_BYTES_PER_SECOND;
+        return Math.max(1, (long) Math.ceil(Pacer.msFor(Math.max(sizeBytes, STEP_BYTES_MIN), (double) rate)));
     }
 }

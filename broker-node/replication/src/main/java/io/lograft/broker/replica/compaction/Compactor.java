@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.compaction;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
@@ -8,7 +9,6 @@ import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionScheduler;
-import io.lograft.broker.log.compact.CompactionThrottle;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -57,6 +57,7 @@ public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long MAP_BYTES_MIN = 1_024;
     private static final long POLL_MS = 200;
+    private static final long BURST_MS = 100;
     private static final long ROOM_WAIT_MS = 5_000;
     private static final long SET_ASIDE_MS_MAX = 3_600_000;
     /** Shorter, so that compaction resumes soon after an operator has made room. */
@@ -67,12 +68,12 @@ public final class Compactor implements AutoCloseable {
      *
      * @param mapBytesMax memory for the newest offset of each key; where there are more keys it takes several runs
      * @param bufferBytes memory for what is written
-     * @param bytesPerSecondMax limit of what is read and written; Double.MAX_VALUE for none
+     * @param bytesPerSecondMax limit of what is read and written; {@link Pacer#UNLIMITED} for none
      * @param backoffMs how often it looks at all replicas
      */
-    public record Settings(long mapBytesMax, int bufferBytes, double bytesPerSecondMax, long backoffMs) {
+    public record Settings(long mapBytesMax, int bufferBytes, long bytesPerSecondMax, long backoffMs) {
         /** The documented defaults. */
-        public static final Settings DEFAULTS = new Settings(32L << 20, 512 << 10, Double.MAX_VALUE, 15_000);
+        public static final Settings DEFAULTS = new Settings(32L << 20, 512 << 10, Pacer.UNLIMITED, 15_000);
     }
 
     /** The backoff of a replica whose compaction failed: its end time and its length. */
@@ -88,7 +89,7 @@ public final class Compactor implements AutoCloseable {
     private final Stats stats;
     private final BlockingTaskPool thread;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final CompactionThrottle throttle;
+    private final Pacer pacer;
     private final SecureRandom random = new SecureRandom();
     private final Map<PartitionId, SetAside> setAside = new HashMap<>();
     private final CompactionScheduler<ReplicaRuntime> scheduler = new CompactionScheduler<>();
@@ -107,16 +108,16 @@ public final class Compactor implements AutoCloseable {
                 settings.bufferBytes(),
                 settings.bytesPerSecondMax(),
                 settings.backoffMs());
-        CompactionThrottle throttle = new CompactionThrottle(settings.bytesPerSecondMax());
+        Pacer pacer = new Pacer((double) settings.bytesPerSecondMax(), BURST_MS);
         return directories.stream()
-                .map(replicas -> new Compactor(replicas, share, throttle, clocks, stats, fatal))
+                .map(replicas -> new Compactor(replicas, share, pacer, clocks, stats, fatal))
                 .toList();
     }
 
     private Compactor(
             Collection<ReplicaRuntime> replicas,
             Settings settings,
-            CompactionThrottle throttle,
+            Pacer pacer,
             ClusterAgreedClock clock,
             Stats stats,
             Consumer<Throwable> fatal) {
@@ -126,7 +127,7 @@ public final class Compactor implements AutoCloseable {
         this.isClockSound = clock::isTrusted;
         this.stats = stats;
         this.thread = new BlockingTaskPool("compact", 1, fatal);
-        this.throttle = throttle;
+        this.pacer = pacer;
     }
 
     public void start() {
@@ -134,10 +135,8 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Changes the rate that all compactors of this broker share, also for the runs in progress. */
-    public void limitTo(double bytesPerSecond) {
-        synchronized (throttle) {
-            throttle.limitTo(bytesPerSecond);
-        }
+    public void limitTo(long bytesPerSecond) {
+        pacer.restartAt((double) bytesPerSecond);
     }
 
     /** Stops the thread and abandons the work in progress, which has not changed any log. */
@@ -394,22 +393,10 @@ public final class Compactor implements AutoCloseable {
 
     /** Pauses as long as the rate demands for these bytes, or until the rate changes or this compactor stops. */
     private void pauseAfter(long bytes) throws InterruptedException {
-        double rate;
-        long untilNs;
-        synchronized (throttle) {
-            long nowNs = System.nanoTime();
-            rate = throttle.bytesPerSecond();
-            untilNs = nowNs + throttle.moved(bytes, nowNs);
-        }
-        long leftNs = untilNs - System.nanoTime();
-        while (leftNs > 0 && hasRate(rate) && !isStopped(Math.min(leftNs, TimeUnit.MILLISECONDS.toNanos(POLL_MS)))) {
-            leftNs = untilNs - System.nanoTime();
-        }
-    }
-
-    private boolean hasRate(double bytesPerSecond) {
-        synchronized (throttle) {
-            return Double.compare(throttle.bytesPerSecond(), bytesPerSecond) == 0;
+        double place = pacer.add((double) bytes, Clock.SYSTEM.nowMs());
+        long leftMs = pacer.waitMs(place, Clock.SYSTEM.nowMs());
+        while (leftMs > 0 && !isStopped(TimeUnit.MILLISECONDS.toNanos(Math.min(leftMs, POLL_MS)))) {
+            leftMs = pacer.waitMs(place, Clock.SYSTEM.nowMs());
         }
     }
 

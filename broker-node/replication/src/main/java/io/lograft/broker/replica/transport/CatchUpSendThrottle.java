@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.transport;
 
+import io.lograft.broker.budget.Pacer;
 import io.lograft.model.BrokerId;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,9 +22,9 @@ public final class CatchUpSendThrottle {
 
     private static final int MESSAGES_PER_SECOND = 10;
 
-    private final RateQueue sender = new RateQueue();
-    private final Map<BrokerId, RateQueue> receivers = new HashMap<>();
-    private final Map<Long, RateQueue> byReassignmentRate = new HashMap<>();
+    private final Pacer sender = newPacer();
+    private final Map<BrokerId, Pacer> receivers = new HashMap<>();
+    private final Map<Long, Pacer> byReassignmentRate = new HashMap<>();
     private volatile long bytesPerSecond;
     private double slowdown = 1;
     private long reservedBytes;
@@ -37,36 +38,7 @@ public final class CatchUpSendThrottle {
     public record Limits(BrokerId receiver, long reassignmentRate, CatchUpRateGrant grant) {}
 
     /** Bytes that may be sent once all earlier bytes in their queues are served. */
-    record Reservation(long reassignmentRate, long bytes, Map<RateQueue, Double> positions) {}
-
-    /** A queue of bytes that is served at a rate. Time in which it is empty is not saved up. */
-    static final class RateQueue {
-        private double bytesPerSecond = 1;
-        private double queuedBytes;
-        private double servedBytes;
-        private long servedMs;
-
-        private void serve(long nowMs) {
-            servedBytes = Math.min(queuedBytes, servedBytes + Math.max(0, nowMs - servedMs) * bytesPerSecond / 1_000);
-            servedMs = Math.max(servedMs, nowMs);
-        }
-
-        private double join(long bytes, double rate, long nowMs) {
-            serve(nowMs);
-            bytesPerSecond = rate;
-            queuedBytes += bytes;
-            return queuedBytes - bytes;
-        }
-
-        private boolean isEmpty(long nowMs) {
-            return waitMs(queuedBytes, nowMs) == 0;
-        }
-
-        private long waitMs(double position, long nowMs) {
-            serve(nowMs);
-            return (long) Math.ceil(Math.max(0, position - servedBytes) * 1_000 / bytesPerSecond);
-        }
-    }
+    record Reservation(long reassignmentRate, long bytes, Map<Pacer, Double> positions) {}
 
     /**
      * Sets this broker's rate, or lifts it with 0.
@@ -76,7 +48,7 @@ public final class CatchUpSendThrottle {
     synchronized void limit(long rate, double share) {
         bytesPerSecond = rate;
         slowdown = share;
-        sender.bytesPerSecond = Math.max(1, rate * share);
+        sender.limitTo(Math.max(1, rate * share));
     }
 
     /**
@@ -114,21 +86,35 @@ public final class CatchUpSendThrottle {
     synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
         reservedBytes += bytes;
         if (limits.reassignmentRate() > 0) {
-            byReassignmentRate.values().removeIf(queue -> queue.isEmpty(nowMs));
-            RateQueue queue = byReassignmentRate.computeIfAbsent(limits.reassignmentRate(), rate -> new RateQueue());
+            byReassignmentRate.values().removeIf(queue -> queue.isRested(nowMs));
+            Pacer queue = byReassignmentRate.computeIfAbsent(limits.reassignmentRate(), rate -> newPacer());
             return new Reservation(
                     limits.reassignmentRate(),
                     bytes,
-                    Map.of(queue, queue.join(bytes, (double) limits.reassignmentRate(), nowMs)));
+                    Map.of(queue, join(queue, bytes, (double) limits.reassignmentRate(), nowMs)));
         }
-        receivers.values().removeIf(queue -> queue.isEmpty(nowMs));
-        RateQueue receiver = receivers.computeIfAbsent(limits.receiver(), broker -> new RateQueue());
+        receivers.values().removeIf(queue -> queue.isRested(nowMs));
+        Pacer receiver = receivers.computeIfAbsent(limits.receiver(), broker -> newPacer());
         return new Reservation(
                 0,
                 bytes,
                 Map.of(
-                        sender, sender.join(bytes, sender.bytesPerSecond, nowMs),
-                        receiver, receiver.join(bytes, slowedRate(limits), nowMs)));
+                        sender,
+                        sender.add((double) bytes, nowMs) - (double) bytes,
+                        receiver,
+                        join(receiver, bytes, slowedRate(limits), nowMs)));
+    }
+
+    /** Time in which a queue is empty is not saved up. */
+    private static Pacer newPacer() {
+        return new Pacer(1, 0);
+    }
+
+    /** Returns the place at which the bytes begin. The rate applies from now on. */
+    private static double join(Pacer queue, long bytes, double rate, long nowMs) {
+        double end = queue.add((double) bytes, nowMs);
+        queue.limitTo(rate);
+        return end - (double) bytes;
     }
 
     /** How long it takes at the present rates until it is the reservation's turn. */
