@@ -67,10 +67,10 @@ public final class ConnectionLimitSettings {
      */
     static Optional<String> lockOut(ClusterImage after, Function<Setting<?>, Optional<String>> configured) {
         for (BrokerId broker : after.brokers().keySet()) {
-            SettingLayers layers = new SettingLayers(after, broker);
+            BrokerSettings settings = new BrokerSettings(after, broker, configured);
             Map<String, String> layered = new LinkedHashMap<>();
             for (Setting<?> setting : OF_ADDRESSES) {
-                layers.plainValue(setting, configured).ifPresent(value -> layered.put(setting.key(), value));
+                settings.text(setting).ifPresent(value -> layered.put(setting.key(), value));
             }
             Optional<String> fault = lockOutOfAddresses(layered);
             if (fault.isPresent()) {

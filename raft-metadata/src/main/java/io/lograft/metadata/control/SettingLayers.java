@@ -18,8 +18,8 @@ import java.util.function.Function;
 
 /**
  * Reads settings as they apply on one broker. A value comes from the first {@link Source} that has it: the topic or
- * group, this broker, all brokers, the file, and the default. Code that acts on a setting and code that describes it both
- * ask this class. Pure.
+ * group, this broker, all brokers, the file, and the default. Code that describes a setting asks this
+ * class, and code that acts on a broker's setting asks it through {@link BrokerSettings}. Pure.
  */
 public record SettingLayers(ClusterImage image, BrokerId broker) {
     /** The origin of a value that is not set anywhere. */
@@ -120,14 +120,14 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
     }
 
     /** Returns the plain value of a broker's setting. {@code configured} returns the one that it was started with. */
-    public Optional<String> plainValue(Setting<?> setting, Function<Setting<?>, Optional<String>> configured) {
+    Optional<String> plainValue(Setting<?> setting, Function<Setting<?>, Optional<String>> configured) {
         return plainOverride(setting)
                 .or(() -> configured.apply(setting))
                 .or(setting::defaultText)
                 .or(() -> clusterDefault(setting));
     }
 
-    private Optional<String> plainOverride(Setting<?> setting) {
+    Optional<String> plainOverride(Setting<?> setting) {
         return withOverrides(setting, List.of()).stream().findFirst().map(Layer::plain);
     }
 

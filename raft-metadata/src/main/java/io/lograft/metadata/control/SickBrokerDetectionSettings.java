@@ -1,13 +1,6 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.HealthSettingTable;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.model.BrokerId;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
 /**
  * The settings for detecting sick brokers, which are running but impaired, for example by a hung or slow disk. They
@@ -28,17 +21,11 @@ public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowM
         return 10 * stallMs;
     }
 
-    /** The settings of one broker, which was started with the values that {@code configured} gives. */
-    public static SickBrokerDetectionSettings of(
-            ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
-        Function<Setting<?>, String> text = setting ->
-                new SettingLayers(image, broker).plainValue(setting, configured).orElseThrow();
-        ToLongFunction<Setting<Duration>> ms =
-                setting -> setting.read(text.apply(setting)).toMillis();
+    public static SickBrokerDetectionSettings of(BrokerSettings settings) {
         return new SickBrokerDetectionSettings(
-                text.apply(HealthSettingTable.MODE).equalsIgnoreCase("act"),
-                ms.applyAsLong(HealthSettingTable.STALL),
-                ms.applyAsLong(HealthSettingTable.SLOW_FSYNC),
-                ms.applyAsLong(HealthSettingTable.PROBATION));
+                settings.get(HealthSettingTable.MODE).equalsIgnoreCase("act"),
+                settings.get(HealthSettingTable.STALL).toMillis(),
+                settings.get(HealthSettingTable.SLOW_FSYNC).toMillis(),
+                settings.get(HealthSettingTable.PROBATION).toMillis());
     }
 }

@@ -81,7 +81,7 @@ final class BalancerWiring implements BalancerPort {
 
     @Override
     public BalanceSettings settings(ClusterImage image) {
-        return BalanceSettings.of(image, parts.config().brokerId(), parts.settings()::startedWith);
+        return BalanceSettings.of(parts.settings().atStart().at(image));
     }
 
     @Override

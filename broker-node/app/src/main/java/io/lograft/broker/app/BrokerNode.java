@@ -398,7 +398,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private SickBrokerDetectionSettings healthSettings(ClusterImage image) {
-        return SickBrokerDetectionSettings.of(image, config.brokerId(), serviceParts.settings()::startedWith);
+        return SickBrokerDetectionSettings.of(serviceParts.settings().atStart().at(image));
     }
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {

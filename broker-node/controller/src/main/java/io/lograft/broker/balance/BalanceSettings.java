@@ -2,15 +2,11 @@ package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
-import io.lograft.metadata.control.SettingLayers;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.model.BrokerId;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The settings for the controller's automatic replica moves, which replace lost replicas, relieve full disks and
@@ -41,27 +37,17 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
         }
     }
 
-    /**
-     * The settings of one broker. Its values in the metadata come first, then those for all brokers, then its file.
-     *
-     * @param configured the plain value that the broker was started with
-     */
-    public static BalanceSettings of(
-            ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
-        Function<Setting<?>, Optional<String>> text =
-                setting -> new SettingLayers(image, broker).plainValue(setting, configured);
-        Mode mode = text.apply(BalanceSettingTable.MODE)
+    /** Reads the settings. The default mode, and whether healing is possible, depend on the cluster. */
+    public static BalanceSettings of(BrokerSettings settings) {
+        ClusterImage image = settings.image();
+        Mode mode = settings.find(BalanceSettingTable.MODE)
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);
         return new BalanceSettings(
                 mode.heals() && !image.supports(Feature.HEALING) ? Mode.ADVISE : mode,
-                read(BalanceSettingTable.DEAD_AFTER, text).toMillis(),
-                read(BalanceSettingTable.DISK_PERCENT, text),
-                read(BalanceSettingTable.COPY_RATE, text));
-    }
-
-    private static <T> T read(Setting<T> setting, Function<Setting<?>, Optional<String>> text) {
-        return setting.read(text.apply(setting).orElseThrow());
+                settings.get(BalanceSettingTable.DEAD_AFTER).toMillis(),
+                settings.get(BalanceSettingTable.DISK_PERCENT),
+                settings.get(BalanceSettingTable.COPY_RATE));
     }
 
     BalanceSettings withMode(Mode other) {

@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.SettingLayers.Layer;
@@ -131,6 +132,11 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
         MirrorStateAsTopicSettings.of(image, topic.id())
                 .forEach((key, value) -> settings.put(key, new SettingValue(value, "mirror")));
         return settings;
+    }
+
+    /** Returns the typed view of the settings that the broker started with. */
+    public BrokerSettings atStart() {
+        return BrokerSettings.atStart(self, this::startedWith);
     }
 
     /** The value that the broker started with, or the default. */

@@ -25,7 +25,8 @@ public final class SettingLimitChecker {
         LOWER;
 
         public static OnExcess of(EffectiveSettingResolver broker) {
-            return startedWith(broker, ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS)
+            return broker.atStart()
+                            .get(ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS)
                             .equals("lower")
                     ? LOWER
                     : REFUSE;
@@ -48,8 +49,8 @@ public final class SettingLimitChecker {
     public static Optional<MetadataCommandReply> refusalOfSession(
             EffectiveSettingResolver broker, Map<String, String> written) {
         Setting<Integer> session = GroupSettingTable.CONSUMER_SESSION;
-        int least = startedWith(broker, GroupSettingTable.GROUP_SESSION_MIN);
-        int most = startedWith(broker, GroupSettingTable.GROUP_SESSION_MAX);
+        int least = broker.atStart().get(GroupSettingTable.GROUP_SESSION_MIN);
+        int most = broker.atStart().get(GroupSettingTable.GROUP_SESSION_MAX);
         return Optional.ofNullable(written.get(session.keys().group()))
                 .filter(value -> isUnderstood(session, value))
                 .map(session::read)
@@ -59,10 +60,6 @@ public final class SettingLimitChecker {
                         session.keys().group() + "=" + ms + " is not between "
                                 + GroupSettingTable.GROUP_SESSION_MIN.key() + " (" + least + ") and "
                                 + GroupSettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
-    }
-
-    private static <T> T startedWith(EffectiveSettingResolver broker, Setting<T> setting) {
-        return setting.read(broker.startedWith(setting).orElseThrow());
     }
 
     /**

@@ -16,6 +16,7 @@ import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.ProducerIdAllocator;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
@@ -51,7 +52,7 @@ public final class CoordinatorServices {
                 transactionCoordinators, parts.coordinators(), parts.registry(), producerIds, session::image);
         queues = attachQueues(
                 parts,
-                new QueueSettingsResolver(parts.settings()::startedWith, deadLetters),
+                new QueueSettingsResolver(parts.settings().atStart(), deadLetters),
                 QueueExistenceChecker.of(groups, offsetsTopic),
                 new BrokerQueueService.Local(
                         partitions.intakes(),
@@ -117,15 +118,16 @@ public final class CoordinatorServices {
             QueueExistenceChecker names,
             BrokerQueueService.Local local) {
         BrokerSession session = parts.session();
+        BrokerSettings ofBroker = parts.settings().atStart();
 
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.QUEUES,
                 session::image,
                 session::submit,
                 new CoordinatorTopic.Settings(
-                        settings.ofBroker(QueueSettingTable.SHARE_STATE_PARTITIONS),
-                        settings.ofBroker(QueueSettingTable.SHARE_STATE_REPLICATION),
-                        settings.ofBroker(QueueSettingTable.SHARE_STATE_SEGMENT_BYTES),
+                        ofBroker.get(QueueSettingTable.SHARE_STATE_PARTITIONS),
+                        ofBroker.get(QueueSettingTable.SHARE_STATE_REPLICATION),
+                        ofBroker.get(QueueSettingTable.SHARE_STATE_SEGMENT_BYTES),
                         parts.config().topics()));
         BrokerQueueService queues = BrokerQueueService.attach(
                 new BrokerQueueService.Cluster(

@@ -147,7 +147,7 @@ public final class GrpcServiceFactory {
         }
 
         public TopicPolicyGuard policies() {
-            return new TopicPolicyGuard(config.brokerId(), settings::startedWith);
+            return new TopicPolicyGuard(settings.atStart());
         }
 
         public DeadLetterTopicProvisioner deadLetterTopics() {

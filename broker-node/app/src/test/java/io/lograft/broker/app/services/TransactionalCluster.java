@@ -65,6 +65,7 @@ import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -242,7 +243,7 @@ final class TransactionalCluster implements Clock {
                         loops,
                         64 << 20),
                 new QueueSettingsResolver(
-                        setting -> Optional.empty(),
+                        BrokerSettings.DEFAULTS,
                         (chooser, source, target) -> deadLetterCheck.allows(chooser, source, target)));
     }
 

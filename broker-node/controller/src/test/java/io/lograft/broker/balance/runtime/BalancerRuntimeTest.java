@@ -14,6 +14,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -118,7 +119,8 @@ final class BalancerRuntimeTest implements BalancerPort {
     @Override
     public BalanceSettings settings(ClusterImage now) {
         Map<String, String> file = Map.of("balance.mode", "heal", "balance.dead.after.ms", "5000");
-        return BalanceSettings.of(now, new BrokerId(1), setting -> Optional.ofNullable(file.get(setting.key())));
+        return BalanceSettings.of(
+                new BrokerSettings(now, new BrokerId(1), setting -> Optional.ofNullable(file.get(setting.key()))));
     }
 
     @Override

@@ -5,20 +5,19 @@ import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.Isolation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Finds the settings of a queue: the value set for the queue, else this broker's value, else the default. Immutable.
  */
 public final class QueueSettingsResolver {
-    private final Function<Setting<?>, Optional<String>> ofBroker;
+    private final BrokerSettings ofBroker;
 
     private final DeadLetterCheck deadLetters;
 
@@ -28,23 +27,18 @@ public final class QueueSettingsResolver {
     }
 
     /** Creates a resolver for a broker without ACLs. */
-    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker) {
+    public QueueSettingsResolver(BrokerSettings ofBroker) {
         this(ofBroker, (chooser, source, deadLetterTopic) -> true);
     }
 
-    /** {@code ofBroker} supplies the value that the broker started with. */
-    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker, DeadLetterCheck deadLetters) {
+    /** Creates a resolver whose defaults are the values that the broker started with. */
+    public QueueSettingsResolver(BrokerSettings ofBroker, DeadLetterCheck deadLetters) {
         this.deadLetters = deadLetters;
         this.ofBroker = ofBroker;
     }
 
-    /** This broker's value, or the default. */
-    public <T> T ofBroker(Setting<T> setting) {
-        return setting.read(ofBroker.apply(setting).or(setting::defaultText).orElseThrow());
-    }
-
     <T> T of(ClusterImage image, String queue, Setting<T> setting) {
-        return setting.ofGroup(image.settings(SettingsOwner.group(queue))).orElseGet(() -> ofBroker(setting));
+        return setting.ofGroup(image.settings(SettingsOwner.group(queue))).orElseGet(() -> ofBroker.get(setting));
     }
 
     QueueDeliverySettings policy(ClusterImage image, String queue) {

@@ -6,8 +6,8 @@ import io.lograft.broker.service.policy.TopicPolicy.Violation;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.AlterTopicSettingsHandler;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.DurabilityDefaults;
-import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -19,7 +19,6 @@ import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
-import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ReplacedNames;
 import java.util.HashMap;
@@ -57,21 +56,18 @@ public final class TopicPolicyGuard {
             RetentionSettingTable.CLEANER_LAG_MAX,
             RetentionSettingTable.CLEANER_RATIO);
 
-    private final BrokerId self;
-    private final Function<Setting<?>, Optional<String>> configured;
+    private final BrokerSettings settings;
     private volatile TopicPolicy last = new TopicPolicy(Map.of());
 
     private record Shape(int partitionCount, int fewestReplicas, int mostReplicas) {}
 
-    /** Creates a guard. {@code configured} returns the plain value of a setting at broker startup. */
-    public TopicPolicyGuard(BrokerId self, Function<Setting<?>, Optional<String>> configured) {
-        this.self = self;
-        this.configured = configured;
+    public TopicPolicyGuard(BrokerSettings settings) {
+        this.settings = settings;
     }
 
     /** Creates a guard for a broker whose configuration file has no topic policy settings. */
     public static TopicPolicyGuard unconfigured() {
-        return new TopicPolicyGuard(new BrokerId(0), setting -> Optional.empty());
+        return new TopicPolicyGuard(BrokerSettings.DEFAULTS);
     }
 
     /** Returns a refusal if a topic command violates the policy. General validation is left to the quorum. */
@@ -218,8 +214,8 @@ public final class TopicPolicyGuard {
                 : Optional.empty();
     }
 
-    private static boolean areValid(ClusterImage image, SortedMap<String, String> settings) {
-        return TopicNameAndConfigValidator.checkConfigs(settings, image.metadataVersion())
+    private static boolean areValid(ClusterImage image, SortedMap<String, String> configs) {
+        return TopicNameAndConfigValidator.checkConfigs(configs, image.metadataVersion())
                 .isEmpty();
     }
 
@@ -303,7 +299,7 @@ public final class TopicPolicyGuard {
     }
 
     private Optional<String> ofBroker(ClusterImage image, Setting<?> setting) {
-        return new SettingLayers(image, self).plainValue(setting, configured);
+        return settings.at(image).text(setting);
     }
 
     private static Optional<MetadataCommandReply> reply(String topic, List<Violation> violations) {

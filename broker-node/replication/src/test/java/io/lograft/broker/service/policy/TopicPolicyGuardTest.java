@@ -13,6 +13,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -244,9 +245,9 @@ final class TopicPolicyGuardTest {
     @Test
     void theClustersValueOverridesTheFile() {
         create("t", 2, 3, Map.of());
-        TopicPolicyGuard withFile = new TopicPolicyGuard(
+        TopicPolicyGuard withFile = new TopicPolicyGuard(BrokerSettings.atStart(
                 new BrokerId(1),
-                setting -> Optional.of("1").filter(any -> setting.key().endsWith("partitions.max")));
+                setting -> Optional.of("1").filter(any -> setting.key().endsWith("partitions.max"))));
 
         assertThat(withFile.violations(world.image())).containsOnlyKeys("t");
         set("topic.policy.partitions.max", "2");

@@ -66,6 +66,7 @@ import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -232,7 +233,7 @@ final class CombinedBroker {
                         QueueExistenceChecker.of(groups, topic(InternalTopic.OFFSETS)),
                         deadLetterTopics()::topicAdded),
                 new BrokerQueueService.Local(intakes, reader, offsets, loops, QUEUE_BYTES),
-                new QueueSettingsResolver(setting -> Optional.empty()));
+                new QueueSettingsResolver(BrokerSettings.DEFAULTS));
         session.addListener(made::imageChanged);
         return made;
     }

@@ -21,6 +21,7 @@ import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -75,7 +76,7 @@ public final class SimQueueHost {
                                         cluster.world().between(1, 2),
                                         process.machine().clock()),
                         MEMORY_BYTES),
-                new QueueSettingsResolver(setting -> Optional.empty()));
+                new QueueSettingsResolver(BrokerSettings.DEFAULTS));
         member.session().addListener(queues::imageChanged);
     }
 
