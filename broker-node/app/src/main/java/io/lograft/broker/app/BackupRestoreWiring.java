@@ -34,7 +34,9 @@ import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -84,14 +86,14 @@ record BackupRestoreWiring(
                         registry,
                         () -> new SpillBuffer(new HealthySpillDirectories(parts.directories()))),
                 legacy,
-                config.backupInterval().toMillis());
+                backupIntervalMs());
         register(backups.points(), metrics);
         metrics.register(
                 Metric.REMOTE_BACKUP_LAG,
                 () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
             backups.start();
-            legacy.start(config.backupInterval().toMillis());
+            legacy.start(backupIntervalMs());
             registry.start();
         }
         return backups;
@@ -146,7 +148,7 @@ record BackupRestoreWiring(
                 (saved, jumpCount) -> CompletableFuture.runAsync(
                         () -> SchemaRegistryBackupAdapter.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {
-            keepSweeping(context, config);
+            keepSweeping(context);
             remote.tasks().start(cluster.continuation());
             remote.tasks().start(new RestoreVerificationTask(context));
         }
@@ -158,9 +160,14 @@ record BackupRestoreWiring(
     }
 
     /** The source's backups stay at least until this cluster has saved its own offsets. */
-    private void keepSweeping(RestoreContext context, RemoteStorageConfig config) {
+    private void keepSweeping(RestoreContext context) {
+        Duration deleteDelay = parts.settings().atStart().get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY);
         long delayMs = Math.max(
-                config.deleteDelay().toMillis(), 2 * config.backupInterval().toMillis());
+                deleteDelay.toMillis(), 2 * backupIntervalMs());
         remote.tasks().start(new FormerClusterObjectCleaner(context, delayMs));
+    }
+
+    private long backupIntervalMs() {
+        return parts.settings().atStart().get(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL).toMillis();
     }
 }

@@ -3,7 +3,6 @@ package io.lograft.broker.app;
 import io.lograft.broker.api.operations.ClusterProbeServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
-import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.LoadedBrokerConfig;
@@ -33,7 +32,10 @@ import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -56,15 +58,17 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
-import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.ProbeTopicService;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
@@ -104,6 +108,7 @@ public final class BrokerNode implements AutoCloseable {
     private static final long RESERVE_CHECK_MS = 500;
 
     private final BrokerConfig config;
+    private final BrokerSettings settings;
     private final ThreadPoolSizing sizing;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final SecurityWiring security;
@@ -167,14 +172,14 @@ public final class BrokerNode implements AutoCloseable {
             node.balance.start(node.metrics);
             node.controller.startHealthChecks(node.member.vitals()::latest, node::healthSettings);
             new BrokerIsolationMonitor(node.member).start();
-            new HeapBudgetUpdater(node.config, node::image).start(node.metadataLoop);
+            new HeapBudgetUpdater(node.config, node.settings, node::image).start(node.metadataLoop);
             if (IdleMemoryReleaser.isEnabled()) {
                 new IdleMemoryReleaser(
                                 node.metrics::trafficBytes,
                                 node.partitions.reader().buffers(),
                                 node.member.writeBuffers(),
                                 node.config.metadata().timings().electionMinMs(),
-                                node.config.liveness().sessionTimeout().toMillis())
+                                node.config.sessionTimeout().toMillis())
                         .start(node.systemThreads.loop("idle-memory", Clock.SYSTEM));
             }
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
@@ -195,7 +200,7 @@ public final class BrokerNode implements AutoCloseable {
             node.member.start(CompletableFuture.allOf(announcer.roleKnown(), founding.ended()));
             new BrokerStartWaitReporter(node.member.readiness(), node.knownVoters::all, node.metadataLoop, LOG::warn)
                     .start();
-            if (node.config.storage().maintenance().cleaner().isEnabled()) {
+            if (node.settings.get(RetentionSettingTable.CLEANER_ENABLED)) {
                 node.compactors.forEach(Compactor::start);
             }
 
@@ -222,15 +227,16 @@ public final class BrokerNode implements AutoCloseable {
 
     private BrokerNode(LoadedBrokerConfig reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
         config = reading.config();
+        settings = reading.atStart();
         sizing = ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool());
-        security = new SecurityWiring(config, this::image, sizing.writeLoops(), fatal);
+        security = new SecurityWiring(config, settings, this::image, sizing.writeLoops(), fatal);
         transport = security.transport();
         ResourceLimitMetrics.register(
                 metrics,
                 transport.admission(),
                 config.storage().log().producerBudget(),
                 config.groups().budget(),
-                config.transactions().budget());
+                config.transactionalIds());
         BrokerDirectoryLayout.migrateMetadataDirectory(config);
         storages = LockedLogDirectories.open(
                 config.brokerId(),
@@ -244,7 +250,7 @@ public final class BrokerNode implements AutoCloseable {
         votersWriter = systemThreads.workers("known-voters", 1);
         member = new BrokerReplicationStack(
                 ReplicationStackSettingsFactory.of(
-                        config, sizing.writeLoops(), storages, this::ownListener, knownVoters.all()),
+                        config, settings, sizing.writeLoops(), storages, this::ownListener, knownVoters.all()),
                 new BrokerReplicationStack.Environment(
                         systemThreads,
                         Clock.SYSTEM,
@@ -261,7 +267,7 @@ public final class BrokerNode implements AutoCloseable {
         fetchLoops = systemThreads.networkLoops("fetch", sizing.loops(), member.clocks());
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         compactors = compactors(compactions, fatal);
-        remote = new RemoteStorageWiring(config, member, systemThreads, metrics);
+        remote = new RemoteStorageWiring(config, settings, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         session.reportDigestFrom(controller::digest);
         BrokerReadiness readiness = member.readiness();
@@ -284,16 +290,15 @@ public final class BrokerNode implements AutoCloseable {
         logService = new LogServiceApi(
                 ownClients,
                 security.renewalTickets().renewerWith(member.peers()),
-                config.simpleApi(),
+                SimpleApiLimits.of(settings, config.heap().plan()),
                 transport.admission().budgets(),
                 readBudget,
                 security.authorizer().requests().unserved(),
                 fatal);
-        session.addListener(
-                new RunTimeLimitApplier(config, transport.admission(), logService, compactors, member, remote));
+        followSettings();
         serviceParts = new GrpcServiceFactory.Parts(
                 config,
-                new EffectiveSettingResolver(config.brokerId(), reading.settings()),
+                reading.resolver(),
                 session,
                 controller,
                 member.registry(),
@@ -319,7 +324,7 @@ public final class BrokerNode implements AutoCloseable {
         BackupRestoreWiring restores =
                 new BackupRestoreWiring(serviceParts, partitions, coordinators, remote, systemThreads, schemas.store());
         ClusterBackupRuntime backups = restores.startBackups(metrics);
-        storageService = new RemoteStorageAdminWiring(remote, config.remote(), member, systemThreads)
+        storageService = new RemoteStorageAdminWiring(remote, settings, member, systemThreads)
                 .service(serviceParts.state(), partitions.replicas(), backups, fatal);
         mirrors = MirrorWiring.of(
                 serviceParts,
@@ -398,7 +403,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private SickBrokerDetectionSettings healthSettings(ClusterImage image) {
-        return SickBrokerDetectionSettings.of(serviceParts.settings().atStart().at(image));
+        return SickBrokerDetectionSettings.of(settings.at(image));
     }
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
@@ -440,13 +445,22 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private List<Compactor> compactors(Compactor.Stats stats, Consumer<Throwable> fatal) {
-        CleanerConfig cleaner = config.storage().maintenance().cleaner();
-        Compactor.Settings settings = new Compactor.Settings(
-                cleaner.mapBytesMax(),
-                cleaner.bufferBytes(),
-                cleaner.bytesPerSecondMax(),
-                cleaner.backoff().toMillis());
-        return Compactor.forEach(member.hosts().replicasByDirectory(), settings, member.clocks(), stats, fatal);
+        Compactor.Settings limits = Compactor.Settings.of(settings, config.heap().plan());
+        return Compactor.forEach(member.hosts().replicasByDirectory(), limits, member.clocks(), stats, fatal);
+    }
+
+    private void followSettings() {
+        MemoryPlan memory = config.heap().plan();
+        session.addListener(
+                new SettingChangeListener<>(settings, config.network()::connections, transport.admission()::reconfigure));
+        session.addListener(
+                new SettingChangeListener<>(settings, now -> SimpleApiLimits.of(now, memory), logService::limitTo));
+        session.addListener(new SettingChangeListener<>(
+                settings,
+                now -> Compactor.Settings.of(now, memory),
+                limits -> compactors.forEach(compactor -> compactor.limitTo(limits.bytesPerSecondMax()))));
+        session.addListener(new SettingChangeListener<>(
+                settings, now -> ReplicationStackSettingsFactory.maintenance(config, now), member::reconfigure));
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
@@ -454,8 +468,8 @@ public final class BrokerNode implements AutoCloseable {
                 security.withVoterTls(BrokerDirectoryLayout.quorum(config)),
                 ControllerSettings.of(
                         BrokerLivenessSettings.of(
-                                config.liveness().sessionTimeout().toMillis(),
-                                config.liveness().disconnectGrace().toMillis()),
+                                config.sessionTimeout().toMillis(),
+                                settings.get(ReplicationSettingTable.DISCONNECT_GRACE).toMillis()),
                         config.metadata().leaderReturn(),
                         config.metadata().electionWaitMs()),
                 transport,

@@ -36,7 +36,7 @@ record HealthObserverWiring(
                 List.of(
                         security.transport().admission().budgets().refusals(),
                         config.groups().budget().refusals(),
-                        config.transactions().budget().refusals()),
+                        config.transactionalIds().refusals()),
                 Clock.SYSTEM::nowMs));
         observer.add(this::observeLogTasks);
         observer.add(new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs));

@@ -4,7 +4,9 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.InternalTopic;
 import java.util.EnumSet;
 import java.util.Set;
@@ -21,11 +23,13 @@ final class HeapBudgetUpdater {
     private static final long TICK_MS = 100;
 
     private final BrokerConfig config;
+    private final boolean compacts;
     private final Supplier<ClusterImage> image;
     private boolean hasWarned;
 
-    HeapBudgetUpdater(BrokerConfig config, Supplier<ClusterImage> image) {
+    HeapBudgetUpdater(BrokerConfig config, BrokerSettings settings, Supplier<ClusterImage> image) {
         this.config = config;
+        this.compacts = settings.get(RetentionSettingTable.CLEANER_ENABLED);
         this.image = image;
     }
 
@@ -47,7 +51,7 @@ final class HeapBudgetUpdater {
 
     private Set<MemoryBudgetCategory> featuresInUse(ClusterImage now) {
         Set<MemoryBudgetCategory> features = EnumSet.noneOf(MemoryBudgetCategory.class);
-        if (config.storage().maintenance().cleaner().isEnabled()) {
+        if (compacts) {
             features.add(MemoryBudgetCategory.COMPACTION);
         }
         if (config.remote().url().isPresent()) {

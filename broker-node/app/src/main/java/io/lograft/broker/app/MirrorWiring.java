@@ -3,7 +3,6 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.mirror.MirrorServiceApi;
-import io.lograft.broker.app.config.MirrorConfig;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
@@ -17,6 +16,8 @@ import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.MirrorSettingTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -32,8 +33,8 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
             SchemaRegistryStore schemas,
             BrokerAuthorizer authorizer,
             Consumer<Throwable> fatal) {
-        MirrorConfig config = parts.config().mirrors();
-        MirrorClientConfigReader files = new MirrorClientConfigReader(config.directory());
+        BrokerSettings settings = parts.settings().atStart();
+        MirrorClientConfigReader files = new MirrorClientConfigReader(settings.find(MirrorSettingTable.MIRROR_CONFIG_DIR));
         MirrorSchemaCopiers registries =
                 new MirrorSchemaCopiers(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
         UserAclQuotaChangeService access = new UserAclQuotaChangeService(parts.session()::submit);
@@ -47,9 +48,9 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                         new MirrorContext.Settings(
                                 parts.config().topics(),
                                 parts.config().remote().newTopicSettings(),
-                                config.topicsInterval(),
-                                config.offsetsInterval(),
-                                config.deletionDelay(),
+                                Duration.ofMillis(settings.get(MirrorSettingTable.MIRROR_TOPICS_INTERVAL)),
+                                Duration.ofMillis(settings.get(MirrorSettingTable.MIRROR_OFFSETS_INTERVAL)),
+                                Duration.ofMillis(settings.get(MirrorSettingTable.MIRROR_DELETION_DELAY)),
                                 Duration.ofMillis(
                                         parts.config().groups().settings().offsetsRetentionMs()),
                                 parts.config().heap().plan().bytes(MemoryBudgetCategory.MIRRORS)),

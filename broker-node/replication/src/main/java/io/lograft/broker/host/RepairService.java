@@ -94,11 +94,10 @@ public final class RepairService implements HostedReplicas.Repairs {
         scrubs.forEach(LogDirectoryScrubber::start);
     }
 
-    /** Changes the rate of the scrub. 0 pauses it. One thread at a time. */
-    public void limitScrubTo(long bytesPerSecond) {
-        ScrubConfig former = config;
-        if (bytesPerSecond != former.bytesPerSecond()) {
-            config = new ScrubConfig(bytesPerSecond, former.intervalMs());
+    /** Changes the settings of the scrub. A rate of 0 pauses it. One thread at a time. */
+    public void reconfigure(ScrubConfig newer) {
+        if (!newer.equals(config)) {
+            config = newer;
             scrubs.forEach(LogDirectoryScrubber::rateChanged);
         }
     }

@@ -79,13 +79,13 @@ class ScrubScenarioTest {
         tell(FAST, () -> {
             RepairService repairs = cluster.process(1).member().repairs();
             for (long slowRate : List.of(0L, 1L)) {
-                repairs.limitScrubTo(slowRate);
+                repairs.reconfigure(new ScrubConfig(slowRate, FAST.intervalMs()));
                 pass(3_000);
                 long verified = scrub(1).verifiedBytes();
                 pass(3_000);
                 assertThat(scrub(1).verifiedBytes()).isEqualTo(verified);
 
-                repairs.limitScrubTo(FAST.bytesPerSecond());
+                repairs.reconfigure(FAST);
                 pass(3_000);
                 assertThat(scrub(1).verifiedBytes()).isGreaterThan(verified);
             }

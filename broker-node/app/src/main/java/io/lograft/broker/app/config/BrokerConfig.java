@@ -1,17 +1,20 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.budget.HeapBudget;
-import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.budget.TransactionalIdMemoryBudget;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A broker's complete static configuration, with one record for each component. Immutable; created by
+ * The part of a broker's configuration that is checked, resolved or derived when it starts, such as its addresses and
+ * its memory budgets. Components read their plain limits from {@link BrokerSettings}. Immutable; created by
  * {@link ConfigLoader}.
  *
  * @param brokerId the stable id of this broker
@@ -20,9 +23,9 @@ import java.util.stream.Stream;
  * @param topics defaults for new topics
  * @param storage the logs on disk
  * @param remote the bucket or directory for tiered topics
- * @param liveness timeouts between brokers
+ * @param sessionTimeout the silence after which the controller fences a broker; by default it follows the heartbeats
  * @param groups consumer groups
- * @param transactions limits of transactions, and their internal topic
+ * @param transactionalIds the memory for the transaction coordinator
  * @param rest the listener for records and queues over plain HTTP
  * @param operations rack, logging and console
  * @param security authentication and authorization
@@ -35,13 +38,11 @@ public record BrokerConfig(
         ConfiguredTopicDefaults topics,
         StorageConfig storage,
         RemoteStorageConfig remote,
-        LivenessConfig liveness,
+        Duration sessionTimeout,
         GroupCoordinatorConfig groups,
-        TransactionCoordinatorConfig transactions,
-        MirrorConfig mirrors,
+        TransactionalIdMemoryBudget transactionalIds,
         SchemaRegistryConfig registry,
         Optional<HostPort> rest,
-        SimpleApiLimits simpleApi,
         OperationsConfig operations,
         SecurityConfig security,
         HeapBudget heap) {

@@ -7,20 +7,16 @@ import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
-import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.controller.PreferredLeaderSettings;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMigrationPolicy;
-import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheConfig;
 import io.lograft.broker.log.config.MirrorHoldConfig;
-import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
@@ -37,7 +33,6 @@ import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
-import io.lograft.metadata.setting.TransactionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.net.InetAddress;
@@ -118,25 +113,14 @@ final class BrokerConfigBuilder {
                 topics(),
                 storage(),
                 RemoteStorageConfig.read(values),
-                liveness(),
+                sessionTimeout(),
                 groups(),
-                transactions(),
-                MirrorConfig.of(values),
+                transactionalIds(),
                 SchemaRegistryConfig.of(values),
                 values.value(BrokerConfigKeys.LISTENERS).rest(),
-                simpleApi(),
                 operations(),
                 SecurityConfigParser.read(values, network.kafka(), isPlaintextMeant),
                 heap);
-    }
-
-    private SimpleApiLimits simpleApi() throws ConfigException {
-        SimpleApiLimits ofHeap = heap.plan().simpleApi();
-        return new SimpleApiLimits(
-                values.optional(NetworkSettingTable.PUBLISH_STREAMS_MAX).orElse(ofHeap.publishStreams()),
-                values.optional(NetworkSettingTable.SUBSCRIBE_STREAMS_MAX).orElse(ofHeap.subscribeStreams()),
-                values.optional(NetworkSettingTable.PUBLISH_CALLS_MAX).orElse(ofHeap.publishCalls()),
-                values.optional(NetworkSettingTable.FETCH_CALLS_MAX).orElse(ofHeap.fetchCalls()));
     }
 
     private OperationsConfig operations() throws ConfigException {
@@ -170,11 +154,11 @@ final class BrokerConfigBuilder {
                 advertised,
                 values.optional(BrokerConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
                 kafka(listeners.kafka()),
-                connections(),
+                connectionsByAddress(),
                 values.optional(NetworkSettingTable.THREADS_PER_POOL));
     }
 
-    private ConnectionLimitsConfig connections() throws ConfigException {
+    private Map<String, Integer> connectionsByAddress() throws ConfigException {
         Map<String, Integer> overrides =
                 values.optional(BrokerConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
         int ofAddressMax = values.value(NetworkSettingTable.CONNECTIONS_PER_IP);
@@ -183,13 +167,7 @@ final class BrokerConfigBuilder {
                 NetworkSettingTable.CONNECTIONS_PER_IP,
                 "more than 0, unless " + NetworkSettingTable.CONNECTIONS_PER_IP_OVERRIDES.key()
                         + " lets some host connect");
-        return new ConnectionLimitsConfig(
-                values.optional(NetworkSettingTable.CONNECTIONS_MAX).orElse(ConnectionLimitsConfig.UNLIMITED),
-                ofAddressMax,
-                overrides,
-                values.value(NetworkSettingTable.CONNECTION_RATE_MAX),
-                values.value(NetworkSettingTable.CONNECTION_IDLE_MAX),
-                values.value(NetworkSettingTable.FAILED_AUTHENTICATION_DELAY));
+        return overrides;
     }
 
     private KafkaListenerConfig kafka(List<HostPort> addresses) throws ConfigException {
@@ -297,28 +275,10 @@ final class BrokerConfigBuilder {
                 log,
                 ProduceRules.of(ProduceRules.BATCH_BYTES_LIMIT).with(topicDefaults, false),
                 values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
-                values.optional(StorageSettingTable.OPEN_FILES_MAX),
-                new JournalConfig(values.value(StorageSettingTable.JOURNAL_BYTES)),
-                new LogMaintenanceConfig(
-                        values.value(RetentionSettingTable.RETENTION_CHECK_INTERVAL),
-                        cleaner(),
-                        values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND),
-                        new ScrubConfig(
-                                values.value(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
-                                values.value(StorageSettingTable.SCRUB_INTERVAL_MS)),
-                        values.value(RetentionSettingTable.UNCLAIMED_RETENTION)));
+                values.optional(StorageSettingTable.OPEN_FILES_MAX));
     }
 
-    private CleanerConfig cleaner() throws ConfigException {
-        return new CleanerConfig(
-                values.value(RetentionSettingTable.CLEANER_ENABLED),
-                heap.plan().bytes(MemoryBudgetCategory.COMPACTION),
-                values.value(RetentionSettingTable.CLEANER_BUFFER_BYTES),
-                values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND).orElse(Pacer.UNLIMITED),
-                values.value(RetentionSettingTable.CLEANER_BACKOFF));
-    }
-
-    private LivenessConfig liveness() throws ConfigException {
+    private Duration sessionTimeout() throws ConfigException {
         Duration heartbeat = values.value(ReplicationSettingTable.HEARTBEAT_INTERVAL);
         Duration session = values.value(ReplicationSettingTable.SESSION_TIMEOUT);
         if (values.optional(ReplicationSettingTable.SESSION_TIMEOUT).isEmpty()
@@ -329,11 +289,7 @@ final class BrokerConfigBuilder {
                 session.compareTo(heartbeat.multipliedBy(2)) >= 0,
                 ReplicationSettingTable.SESSION_TIMEOUT,
                 "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
-        return new LivenessConfig(
-                heartbeat,
-                session,
-                values.value(ReplicationSettingTable.DISCONNECT_GRACE),
-                values.value(ReplicationSettingTable.REPLICA_LAG_MAX));
+        return session;
     }
 
     private GroupCoordinatorConfig groups() throws ConfigException {
@@ -361,25 +317,14 @@ final class BrokerConfigBuilder {
                         values.value(GroupSettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
         return new GroupCoordinatorConfig(
                 settings,
-                values.value(GroupSettingTable.OFFSETS_PARTITIONS),
-                values.value(GroupSettingTable.OFFSETS_REPLICATION),
-                values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES),
                 new GroupCoordinatorMemoryBudget(
                         heap.plan().bytes(MemoryBudgetCategory.GROUPS), heap.account(MemoryBudgetCategory.GROUPS)));
     }
 
-    private TransactionCoordinatorConfig transactions() throws ConfigException {
-        return new TransactionCoordinatorConfig(
-                new TransactionSettings(
-                        values.value(TransactionSettingTable.TRANSACTION_TIMEOUT_MAX),
-                        values.value(TransactionSettingTable.TRANSACTIONAL_ID_EXPIRATION)
-                                .toMillis()),
-                values.value(TransactionSettingTable.TRANSACTION_STATE_PARTITIONS),
-                values.value(TransactionSettingTable.TRANSACTION_STATE_REPLICATION),
-                values.value(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES),
-                new TransactionalIdMemoryBudget(
-                        heap.plan().bytes(MemoryBudgetCategory.TRANSACTIONAL_IDS),
-                        heap.account(MemoryBudgetCategory.TRANSACTIONAL_IDS)));
+    private TransactionalIdMemoryBudget transactionalIds() {
+        return new TransactionalIdMemoryBudget(
+                heap.plan().bytes(MemoryBudgetCategory.TRANSACTIONAL_IDS),
+                heap.account(MemoryBudgetCategory.TRANSACTIONAL_IDS));
     }
 
     /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */

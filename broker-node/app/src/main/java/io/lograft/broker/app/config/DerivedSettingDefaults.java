@@ -31,8 +31,7 @@ final class DerivedSettingDefaults {
                 QuorumSettingTable.ELECTION_TIMEOUT_MAX,
                         config.metadata().timings().electionMaxMs(),
                 StorageSettingTable.RECOVERY_THREADS, config.storage().recoveryThreads(),
-                ReplicationSettingTable.SESSION_TIMEOUT,
-                        config.liveness().sessionTimeout().toMillis(),
+                ReplicationSettingTable.SESSION_TIMEOUT, config.sessionTimeout().toMillis(),
                 GroupSettingTable.CONSUMER_SESSION, config.groups().settings().consumerSessionMs(),
                 SecuritySettingTable.SECURITY_MODE, config.security().mode().word());
         return values.entrySet().stream()

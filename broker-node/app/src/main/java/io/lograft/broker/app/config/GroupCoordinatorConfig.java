@@ -4,16 +4,8 @@ import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 
 /**
- * The broker's configuration of the group coordinator and of {@code __consumer_offsets}.
+ * The broker's configuration of the group coordinator.
  *
- * @param settings limits and timeouts
- * @param partitionCount the partition count with which that topic is created
- * @param replicationFactor its replication factor, capped at the number of brokers
- * @param segmentBytes its greatest segment size
+ * @param settings limits and timeouts, which have been checked against each other
  */
-public record GroupCoordinatorConfig(
-        GroupCoordinatorSettings settings,
-        int partitionCount,
-        int replicationFactor,
-        int segmentBytes,
-        GroupCoordinatorMemoryBudget budget) {}
+public record GroupCoordinatorConfig(GroupCoordinatorSettings settings, GroupCoordinatorMemoryBudget budget) {}

@@ -1,5 +1,7 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.model.SettingValue;
 import java.util.Collections;
 import java.util.List;
@@ -24,5 +26,15 @@ public record LoadedBrokerConfig(
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         notes = List.copyOf(notes);
         settings = Map.copyOf(settings);
+    }
+
+    /** Returns the resolver that describes these settings to clients. */
+    public EffectiveSettingResolver resolver() {
+        return new EffectiveSettingResolver(config.brokerId(), settings);
+    }
+
+    /** Returns the view from which components read their settings. */
+    public BrokerSettings atStart() {
+        return resolver().atStart();
     }
 }

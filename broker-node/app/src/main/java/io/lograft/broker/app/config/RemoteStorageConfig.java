@@ -1,30 +1,21 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The broker's configuration of remote storage and backups.
+ * The broker's configuration of its remote store, and of the topics that use it.
  *
  * @param url empty if this broker has no remote storage
- * @param deleteDelay how long the objects of a deleted topic are kept
- * @param backupInterval how often changed offsets are backed up
  * @param tier the default local retention of topics
  * @param newTopicSettings the settings that a new topic gets unless its creator sets the same key
  */
 public record RemoteStorageConfig(
         Optional<String> url,
         CloudStoreSettings cloud,
-        long uploadBytesPerSecond,
-        int uploadsMax,
-        long downloadBytesPerSecond,
-        Duration deleteDelay,
-        Duration backupInterval,
         TopicTieredStorageConfig tier,
         Map<String, String> newTopicSettings) {
 
@@ -43,11 +34,6 @@ public record RemoteStorageConfig(
         return new RemoteStorageConfig(
                 url,
                 cloud,
-                values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Pacer.UNLIMITED),
-                values.value(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY),
-                values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Pacer.UNLIMITED),
-                values.value(RemoteStorageSettingTable.REMOTE_DELETE_DELAY),
-                values.value(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL),
                 TopicTieredStorageConfig.ofBroker(
                         values.value(RemoteStorageSettingTable.LOCAL_RETENTION_MS),
                         values.value(RemoteStorageSettingTable.LOCAL_RETENTION_BYTES)),

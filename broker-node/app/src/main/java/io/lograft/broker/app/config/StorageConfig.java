@@ -1,6 +1,5 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -17,16 +16,13 @@ import java.util.Optional;
  * @param recoveryThreads how many logs of one directory are opened or closed at a time
  * @param openFilesMax how many log files may be open at a time, in all directories; empty to derive it from the
  *     process's limit
- * @param maintenance background work on logs
  */
 public record StorageConfig(
         List<Path> directories,
         LogConfig log,
         ProduceRules produce,
         int recoveryThreads,
-        Optional<Integer> openFilesMax,
-        JournalConfig journal,
-        LogMaintenanceConfig maintenance) {
+        Optional<Integer> openFilesMax) {
     /** The key of {@link #directories}, for messages about them. */
     public static final String DIRECTORIES_KEY = StorageSettingTable.LOG_DIRS.key();
 

@@ -327,6 +327,12 @@ public final class BrokerReplicationStack {
         repairs.start();
     }
 
+    /** Applies those limits of background work that can change while the broker runs. One thread at a time. */
+    public void reconfigure(Maintenance maintenance) {
+        moves.limitTo(maintenance.moveBytesPerSecond());
+        repairs.reconfigure(maintenance.scrub());
+    }
+
     /** Has the leaders send their high watermarks, and moves the leaderships away. See {@link BrokerSession#drain}. */
     public CompletableFuture<Void> drain() {
         registry.all().forEach(replica -> replica.deliver(ReplicaEvent.DrainStarted.INSTANCE));

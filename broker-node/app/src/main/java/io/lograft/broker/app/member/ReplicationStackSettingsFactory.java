@@ -7,10 +7,16 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.host.LockedLogDirectories;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.buffer.WriteBufferConfig;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.UUID;
@@ -27,27 +33,32 @@ public final class ReplicationStackSettingsFactory {
 
     public static BrokerReplicationStack.Settings of(
             BrokerConfig config,
+            BrokerSettings settings,
             int partitionLoops,
             LockedLogDirectories storages,
             Supplier<InetSocketAddress> listener,
             List<VoterAddress> voters) {
-        StorageConfig storage = config.storage();
         return new BrokerReplicationStack.Settings(
-                session(config, storages, listener, voters),
+                session(config, settings, storages, listener, voters),
                 replicaDefaults(config),
-                replica(config),
+                replica(config, settings),
                 partitionLoops,
                 config.heap().plan().bytes(MemoryBudgetCategory.DISK_READS),
                 config.heap().account(MemoryBudgetCategory.DISK_READS),
-                storage.journal(),
+                new JournalConfig(settings.get(StorageSettingTable.JOURNAL_BYTES)),
                 WriteBufferConfig.of(config.heap().plan().bytes(MemoryBudgetCategory.WRITE_BUFFERS)),
-                new BrokerReplicationStack.Maintenance(
-                        storage.recoveryThreads(),
-                        CHECKPOINT_MS,
-                        storage.maintenance().retentionCheckInterval().toMillis(),
-                        storage.maintenance().moveBytesPerSecond(),
-                        storage.maintenance().scrub(),
-                        storage.maintenance().unclaimedRetention().toMillis()));
+                maintenance(config, settings));
+    }
+
+    /** Reads the intervals and rates of background work on logs. */
+    public static BrokerReplicationStack.Maintenance maintenance(BrokerConfig config, BrokerSettings settings) {
+        return new BrokerReplicationStack.Maintenance(
+                config.storage().recoveryThreads(),
+                CHECKPOINT_MS,
+                settings.get(RetentionSettingTable.RETENTION_CHECK_INTERVAL).toMillis(),
+                settings.get(StorageSettingTable.MOVE_BYTES_PER_SECOND),
+                ScrubConfig.of(settings),
+                settings.get(RetentionSettingTable.UNCLAIMED_RETENTION).toMillis());
     }
 
     /** Returns the defaults of replicas, before the broker has an epoch. */
@@ -59,6 +70,7 @@ public final class ReplicationStackSettingsFactory {
 
     private static BrokerSessionConfig session(
             BrokerConfig config,
+            BrokerSettings settings,
             LockedLogDirectories storages,
             Supplier<InetSocketAddress> listener,
             List<VoterAddress> voters) {
@@ -74,16 +86,16 @@ public final class ReplicationStackSettingsFactory {
                 storages.clusterId(),
                 voters,
                 new BrokerSessionConfig.Limits(
-                        config.liveness().heartbeatInterval().toMillis(),
-                        config.liveness().sessionTimeout().toMillis(),
+                        settings.get(ReplicationSettingTable.HEARTBEAT_INTERVAL).toMillis(),
+                        config.sessionTimeout().toMillis(),
                         BrokerSessionConfig.Limits.STANDARD.requestTimeoutMs(),
                         BrokerSessionConfig.Limits.STANDARD.lostMax()));
     }
 
-    private static ReplicaSettings replica(BrokerConfig config) {
+    private static ReplicaSettings replica(BrokerConfig config, BrokerSettings settings) {
         ReplicaSettings standard = ReplicaSettings.DEFAULT;
         return new ReplicaSettings(
-                config.liveness().replicaLagMax().toMillis(),
+                settings.get(ReplicationSettingTable.REPLICA_LAG_MAX).toMillis(),
                 standard.streamlessTimeMaxMs(),
                 standard.windowBytes(),
                 standard.appendBytesMax(),

@@ -2,7 +2,6 @@ package io.lograft.broker.app.remote;
 
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageStatusCollector;
-import io.lograft.broker.app.config.RemoteStorageConfig;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadSource;
@@ -13,6 +12,8 @@ import io.lograft.broker.remote.inspect.ObjectStoreProbe;
 import io.lograft.broker.remote.inspect.RemoteStorageStatusReporter;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  * threads, so it delays no upload or read.
  */
 public record RemoteStorageAdminWiring(
-        RemoteStorageWiring remote, RemoteStorageConfig config, BrokerReplicationStack member, ThreadSource threads) {
+        RemoteStorageWiring remote, BrokerSettings settings, BrokerReplicationStack member, ThreadSource threads) {
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;
 
@@ -29,7 +30,7 @@ public record RemoteStorageAdminWiring(
             LocalReplicaDescriber replicas,
             ClusterBackupRuntime backups,
             Consumer<Throwable> fatal) {
-        String url = config.url().orElse("");
+        String url = settings.find(RemoteStorageSettingTable.REMOTE_URL).orElse("");
         Clock clock = member.clocks();
         RemoteStorageStatusReporter status = new RemoteStorageStatusReporter(
                 state.self(),
@@ -38,7 +39,7 @@ public record RemoteStorageAdminWiring(
                 remote.logs(),
                 backups,
                 replicas,
-                config.deleteDelay().toMillis());
+                settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis());
         return new RemoteStorageServiceApi(
                 new RemoteStorageStatusCollector(
                         state, status, member.peers(), threads.workers("storage-status", 1), clock::wallMs),

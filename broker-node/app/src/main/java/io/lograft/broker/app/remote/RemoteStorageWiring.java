@@ -4,8 +4,10 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -28,7 +30,10 @@ import io.lograft.broker.remote.store.WrongBucketGuard;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.concurrent.Executor;
@@ -56,11 +61,23 @@ public final class RemoteStorageWiring implements AutoCloseable {
     private final ClusterTaskRunner tasks;
     private final ThreadedAsyncObjectStore.Counts counts = new ThreadedAsyncObjectStore.Counts();
 
+    /** The settings of remote storage that can change while the broker runs. */
+    public record Limits(long uploadBytesPerSecond, long downloadBytesPerSecond, long producerExpiryMs) {
+        public static Limits of(BrokerSettings settings) {
+            return new Limits(
+                    settings.find(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Pacer.UNLIMITED),
+                    settings.find(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Pacer.UNLIMITED),
+                    settings.get(ProducedRecordSettingTable.PRODUCER_EXPIRY).toMillis());
+        }
+    }
+
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorageWiring(
-            BrokerConfig config, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
+            BrokerConfig config, BrokerSettings settings, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
         BrokerSession session = member.session();
-        int uploadsMax = config.remote().uploadsMax();
+        Limits limits = Limits.of(settings);
+        int uploadsMax = settings.get(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY);
+        long deleteDelayMs = settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis();
         DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
                 () -> keptManifests(session.image()),
                 () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
@@ -81,8 +98,8 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 session::registration,
                 session::image,
                 loop,
-                config.remote().backupInterval(),
-                config.remote().deleteDelay().toMillis());
+                settings.get(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL),
+                deleteDelayMs);
         RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
                 session::image,
@@ -93,17 +110,17 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 threads.workers("upload-read", uploadsMax),
                 new SecureRandom()::nextLong);
         MemoryPlan memory = config.heap().plan();
-        RemoteLogScheduler.Settings settings = new RemoteLogScheduler.Settings(
+        RemoteLogScheduler.Settings ofLogs = new RemoteLogScheduler.Settings(
                 RemoteLogLimits.of(
                         Math.toIntExact(memory.bytes(MemoryBudgetCategory.REMOTE_UPLOADS) / uploadsMax), uploadsMax),
-                config.remote().uploadBytesPerSecond(),
-                config.remote().deleteDelay().toMillis(),
-                config.storage().log().producerExpiry().toMillis());
-        logs = new RemoteLogScheduler(context, settings, partition -> StateMachineInterceptor.none());
+                limits.uploadBytesPerSecond(),
+                deleteDelayMs,
+                limits.producerExpiryMs());
+        logs = new RemoteLogScheduler(context, ofLogs, partition -> StateMachineInterceptor.none());
         config.heap()
                 .account(MemoryBudgetCategory.REMOTE_MANIFESTS)
                 .count(() -> logs.manifestEntryCount() * MemoryPlan.MANIFEST_ENTRY_BYTES);
-        downloadThrottle = new RemoteTransferRateLimiter(config.remote().downloadBytesPerSecond());
+        downloadThrottle = new RemoteTransferRateLimiter(limits.downloadBytesPerSecond());
         // Readers have threads and a loop of their own, so that neither they nor uploads can hold the other up.
         reads = new RemoteLogReader(
                 new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
@@ -114,6 +131,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
                 threads.networkLoops("remote-read", 1, member.clocks()).loopFor(0),
                 logs::reportLostObject);
         member.repairs().readBucketBy(reads.repairs()::read);
+        session.addListener(new SettingChangeListener<>(settings, Limits::of, this::limitTo));
         register(metrics);
         registerMemory(metrics, memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES));
         metrics.register(
@@ -122,6 +140,11 @@ public final class RemoteStorageWiring implements AutoCloseable {
         if (config.remote().url().isPresent()) {
             tasks.start(lease.renewal(uploads));
         }
+    }
+
+    private void limitTo(Limits limits) {
+        logs.reconfigure(limits.uploadBytesPerSecond(), limits.producerExpiryMs());
+        downloadThrottle.limitTo(limits.downloadBytesPerSecond());
     }
 
     /** The directories of a topic that is being purged are gone before its pointers. */
@@ -161,10 +184,6 @@ public final class RemoteStorageWiring implements AutoCloseable {
 
     public FailureTrackingObjectStore store() {
         return store;
-    }
-
-    public RemoteTransferRateLimiter downloadThrottle() {
-        return downloadThrottle;
     }
 
     public RemoteLogScheduler logs() {

@@ -46,6 +46,7 @@ import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterTls;
@@ -103,7 +104,7 @@ public final class SecurityWiring implements AutoCloseable {
 
     /** Reads the certificates; the image is not asked for before {@link #start}. */
     public SecurityWiring(
-            BrokerConfig config, Supplier<ClusterImage> image, int networkThreads, Consumer<Throwable> fatal)
+            BrokerConfig config, BrokerSettings settings, Supplier<ClusterImage> image, int networkThreads, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
         this.config = config;
         SecurityConfig security = config.security();
@@ -127,7 +128,7 @@ public final class SecurityWiring implements AutoCloseable {
         passwordWorker = new BlockingTaskPool("passwords", 1, fatal);
         tokenWorker = new BlockingTaskPool("tokens", 1, fatal);
         fileWorker = new BlockingTaskPool("certificates", 1, fatal);
-        ConnectionLimitsConfig connections = config.network().connections();
+        ConnectionLimitsConfig connections = config.network().connections(settings);
         credentialAuth = new CredentialAuthenticator(
                 authorizer,
                 security.tokens().isPresent()

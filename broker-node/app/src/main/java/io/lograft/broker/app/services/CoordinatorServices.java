@@ -1,7 +1,5 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.app.config.GroupCoordinatorConfig;
-import io.lograft.broker.app.config.TransactionCoordinatorConfig;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
@@ -14,10 +12,13 @@ import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.ProducerIdAllocator;
+import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.TransactionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 
@@ -46,8 +47,8 @@ public final class CoordinatorServices {
                 new TransactionCoordinatorRuntime.Cluster(
                         self, session::image, barrier::pass, parts.peers(), transactionsTopic(parts), offsetsTopic),
                 parts.clients().coordinating(),
-                parts.config().transactions().settings(),
-                parts.config().transactions().budget());
+                TransactionSettings.of(parts.settings().atStart()),
+                parts.config().transactionalIds());
         transactions = new TransactionCoordinatorService(
                 transactionCoordinators, parts.coordinators(), parts.registry(), producerIds, session::image);
         queues = attachQueues(
@@ -87,28 +88,28 @@ public final class CoordinatorServices {
     }
 
     private static CoordinatorTopic offsetsTopic(GrpcServiceFactory.Parts parts) {
-        GroupCoordinatorConfig config = parts.config().groups();
+        BrokerSettings settings = parts.settings().atStart();
         return new CoordinatorTopic(
                 InternalTopic.OFFSETS,
                 parts.session()::image,
                 parts.session()::submit,
                 new CoordinatorTopic.Settings(
-                        config.partitionCount(),
-                        config.replicationFactor(),
-                        config.segmentBytes(),
+                        settings.get(GroupSettingTable.OFFSETS_PARTITIONS),
+                        settings.get(GroupSettingTable.OFFSETS_REPLICATION),
+                        settings.get(GroupSettingTable.OFFSETS_SEGMENT_BYTES),
                         parts.config().topics()));
     }
 
     private static CoordinatorTopic transactionsTopic(GrpcServiceFactory.Parts parts) {
-        TransactionCoordinatorConfig config = parts.config().transactions();
+        BrokerSettings settings = parts.settings().atStart();
         return new CoordinatorTopic(
                 InternalTopic.TRANSACTIONS,
                 parts.session()::image,
                 parts.session()::submit,
                 new CoordinatorTopic.Settings(
-                        config.partitionCount(),
-                        config.replicationFactor(),
-                        config.segmentBytes(),
+                        settings.get(TransactionSettingTable.TRANSACTION_STATE_PARTITIONS),
+                        settings.get(TransactionSettingTable.TRANSACTION_STATE_REPLICATION),
+                        settings.get(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES),
                         parts.config().topics()));
     }
 

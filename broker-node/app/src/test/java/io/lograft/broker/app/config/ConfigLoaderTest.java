@@ -8,8 +8,10 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.QuorumTimings;
@@ -45,7 +47,7 @@ class ConfigLoaderTest {
 
     @Test
     void aSettingReplacesTheSizeInTheMemoryPlan() throws ConfigException {
-        assertThat(load().storage().maintenance().cleaner().mapBytesMax())
+        assertThat(compactionMapBytes(load()))
                 .isEqualTo(MemoryPlan.ofThisProcess().bytes(MemoryBudgetCategory.COMPACTION));
 
         BrokerConfig set = load(
@@ -54,7 +56,7 @@ class ConfigLoaderTest {
                 "max.group.state.bytes=3145728");
 
         MemoryPlan plan = set.heap().plan();
-        assertThat(set.storage().maintenance().cleaner().mapBytesMax()).isEqualTo(1 << 20);
+        assertThat(compactionMapBytes(set)).isEqualTo(1 << 20);
         assertThat(plan.bytes(MemoryBudgetCategory.REMOTE_CACHE) + plan.bytes(MemoryBudgetCategory.REMOTE_INDEXES))
                 .isEqualTo(2 << 20);
         assertThat(set.groups().budget().bytesMax()).isEqualTo(3 << 20);
@@ -496,7 +498,7 @@ class ConfigLoaderTest {
         assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(604_800_000);
         assertThat(config.storage().log().cleanup().retention().bytes()).isEqualTo(10L << 30);
         assertThat(config.storage().log().segmentBytes()).isEqualTo(512 << 20);
-        assertThat(config.liveness().sessionTimeout()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(config.sessionTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.storage().log().producerExpiry()).isEqualTo(Duration.ofMillis(Long.MAX_VALUE));
     }
 
@@ -552,6 +554,11 @@ class ConfigLoaderTest {
 
     private static void replace(Path file, String pattern, String replacement) throws IOException {
         Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
+    }
+
+    private static long compactionMapBytes(BrokerConfig config) {
+        return Compactor.Settings.of(BrokerSettings.DEFAULTS, config.heap().plan())
+                .mapBytesMax();
     }
 
     private static BrokerConfig load(String... sets) throws ConfigException {

@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 
 final class ConnectionSettingsTest {
     private static ConnectionLimitsConfig read(String... settings) throws ConfigException {
-        return ConfigLoader.load(Optional.empty(), Map.of(), List.of(settings))
-                .network()
-                .connections();
+        LoadedBrokerConfig loaded = ConfigLoader.read(Optional.empty(), Map.of(), List.of(settings));
+        return loaded.config().network().connections(loaded.atStart());
     }
 
     @Test

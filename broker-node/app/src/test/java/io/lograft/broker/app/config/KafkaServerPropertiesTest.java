@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.metadata.setting.RetentionSettingTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -275,17 +276,18 @@ class KafkaServerPropertiesTest {
 
     @Test
     void kafkaSettingsThatProtectDataTakeEffect() throws Exception {
-        BrokerConfig config = config(
+        LoadedBrokerConfig loaded = loaded(
                 "log.cleanup.policy=",
                 "delete.topic.enable=false",
                 "log.cleaner.threads=0",
                 "log.retention.hours=-2",
                 "process.roles=controller");
+        BrokerConfig config = loaded.config();
         assertThat(config.storage().log().cleanup().deletes()).isFalse();
         assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
         assertThat(config.operations().deletesTopics()).isFalse();
         assertThat(config.operations().isControllerOnly()).isTrue();
-        assertThat(config.storage().maintenance().cleaner().isEnabled()).isFalse();
+        assertThat(loaded.atStart().get(RetentionSettingTable.CLEANER_ENABLED)).isFalse();
     }
 
     @ParameterizedTest
@@ -320,7 +322,11 @@ class KafkaServerPropertiesTest {
     }
 
     private BrokerConfig config(String... lines) throws Exception {
-        return ConfigLoader.read(written(Machine.FRESH, lines), Map.of()).config();
+        return loaded(lines).config();
+    }
+
+    private LoadedBrokerConfig loaded(String... lines) throws Exception {
+        return ConfigLoader.read(written(Machine.FRESH, lines), Map.of());
     }
 
     @Test

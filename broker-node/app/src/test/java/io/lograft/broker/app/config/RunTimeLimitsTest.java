@@ -2,6 +2,15 @@ package io.lograft.broker.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
+import io.lograft.broker.app.remote.RemoteStorageWiring;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
+import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.cluster.MetadataImageListener;
+import io.lograft.broker.cluster.SettingChangeListener;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.SettingLimitChecker.OnExcess;
@@ -11,6 +20,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,6 +28,7 @@ import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.SettingValue;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +47,14 @@ final class RunTimeLimitsTest {
     private static final SettingsOwner SELF = SettingsOwner.broker(new BrokerId(1));
 
     private ClusterImage image = ClusterImage.empty();
+
+    /** The records of all components whose limits can change at run time. */
+    private record Limits(
+            ConnectionLimitsConfig connections,
+            SimpleApiLimits simpleApi,
+            Compactor.Settings compaction,
+            BrokerReplicationStack.Maintenance maintenance,
+            RemoteStorageWiring.Limits remote) {}
 
     @BeforeEach
     void formCluster() {
@@ -58,8 +77,8 @@ final class RunTimeLimitsTest {
     @MethodSource("limitKeys")
     void aChangedLimitMeansWhatItMeansInAFile(String key) throws ConfigException {
         String value = key.endsWith("overrides") ? "127.0.0.2:3, [::1]:4" : "5000";
-        RunTimeLimits usual = limits();
-        RunTimeLimits ofFile = limits(key + "=" + value);
+        Limits usual = limits();
+        Limits ofFile = limits(key + "=" + value);
 
         assertThat(set(ALL, key, value, OnExcess.REFUSE)).isEqualTo(MetadataCommandReply.OK);
 
@@ -79,6 +98,38 @@ final class RunTimeLimitsTest {
         set(SELF, key, "", OnExcess.REFUSE);
         set(ALL, key, "", OnExcess.REFUSE);
         assertThat(limits(key + "=10").connections().clientsMax()).isEqualTo(10);
+    }
+
+    @Test
+    void aComponentIsToldOnlyOfChangesToItsOwnSettings() {
+        List<Long> rates = new ArrayList<>();
+        MetadataImageListener listener = new SettingChangeListener<>(
+                BrokerSettings.DEFAULTS, ScrubConfig::of, scrub -> rates.add(scrub.bytesPerSecond()));
+        for (String change : List.of(
+                "max.connections=20",
+                "log.scrub.bytes.per.second=5000",
+                "max.connections=30",
+                "log.scrub.bytes.per.second=")) {
+            ClusterImage before = image;
+            int equals = change.indexOf('=');
+            set(ALL, change.substring(0, equals), change.substring(equals + 1), OnExcess.REFUSE);
+            listener.imageChanged(before, image, Optional.empty());
+        }
+
+        assertThat(rates).containsExactly(5000L, 4L << 20);
+    }
+
+    @Test
+    void theHostsOfTheFileKeepTheAddressesOfTheStart() throws ConfigException {
+        String overrides = "max.connections.per.ip.overrides";
+        NetworkConfig network = ConfigLoader.load(Optional.empty(), Map.of(), List.of(overrides + "=127.0.0.2:3"))
+                .network();
+        BrokerSettings unreadable = BrokerSettings.atStart(
+                new BrokerId(1),
+                setting -> Optional.of("must not be parsed again")
+                        .filter(any -> setting.key().equals(overrides)));
+
+        assertThat(network.connections(unreadable.at(image)).overrides()).isEqualTo(Map.of("127.0.0.2", 3));
     }
 
     @ParameterizedTest
@@ -149,8 +200,16 @@ final class RunTimeLimitsTest {
                 .join();
     }
 
-    private RunTimeLimits limits(String... file) throws ConfigException {
-        return RunTimeLimits.of(ConfigLoader.load(Optional.empty(), Map.of(), List.of(file)), image);
+    private Limits limits(String... file) throws ConfigException {
+        LoadedBrokerConfig loaded = ConfigLoader.read(Optional.empty(), Map.of(), List.of(file));
+        BrokerConfig config = loaded.config();
+        BrokerSettings settings = loaded.atStart().at(image);
+        return new Limits(
+                config.network().connections(settings),
+                SimpleApiLimits.of(settings, config.heap().plan()),
+                Compactor.Settings.of(settings, config.heap().plan()),
+                ReplicationStackSettingsFactory.maintenance(config, settings),
+                RemoteStorageWiring.Limits.of(settings));
     }
 
     private MetadataCommandReply submit(MetadataCommand command) {

@@ -23,6 +23,7 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.DescribeClusterRequest;
@@ -316,6 +317,7 @@ class GrpcAndHttpListenersTest {
         try {
             return new SecurityWiring(
                     ConfigLoader.load(Optional.empty(), Map.of(), List.of()),
+                    BrokerSettings.DEFAULTS,
                     ClusterImage::empty,
                     1,
                     Throwable::printStackTrace);

@@ -1,6 +1,8 @@
 package io.lograft.broker.host.scrub;
 
 import io.lograft.broker.budget.Pacer;
+import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.StorageSettingTable;
 
 /**
  * The rate limit and interval of the scrub, which verifies each log directory in the background.
@@ -16,6 +18,12 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
     private static final long REST_MS = 10_000;
     /** A small read costs a seek, too. */
     private static final int STEP_BYTES_MIN = 64 << 10;
+
+    public static ScrubConfig of(BrokerSettings settings) {
+        return new ScrubConfig(
+                settings.get(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
+                settings.get(StorageSettingTable.SCRUB_INTERVAL_MS));
+    }
 
     /** Returns the delay of the first pass, which leaves the disks to a broker that is catching up after startup. */
     public long startDelayMs() {

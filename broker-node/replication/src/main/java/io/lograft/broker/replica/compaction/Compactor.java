@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.compaction;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -13,6 +14,8 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.Backoff;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
@@ -74,6 +77,15 @@ public final class Compactor implements AutoCloseable {
     public record Settings(long mapBytesMax, int bufferBytes, long bytesPerSecondMax, long backoffMs) {
         /** The documented defaults. */
         public static final Settings DEFAULTS = new Settings(32L << 20, 512 << 10, Pacer.UNLIMITED, 15_000);
+
+        public static Settings of(BrokerSettings settings, MemoryPlan memory) {
+            return new Settings(
+                    memory.bytes(MemoryBudgetCategory.COMPACTION),
+                    settings.get(RetentionSettingTable.CLEANER_BUFFER_BYTES),
+                    settings.find(RetentionSettingTable.CLEANER_BYTES_PER_SECOND)
+                            .orElse(Pacer.UNLIMITED),
+                    settings.get(RetentionSettingTable.CLEANER_BACKOFF).toMillis());
+        }
     }
 
     /** The backoff of a replica whose compaction failed: its end time and its length. */
