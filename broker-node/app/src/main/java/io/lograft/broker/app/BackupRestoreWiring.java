@@ -7,6 +7,7 @@ import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteStorageConfig;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
 import io.lograft.broker.app.remote.SchemaRegistryBackupAdapter;
 import io.lograft.broker.app.services.CoordinatorServices;
@@ -54,8 +55,16 @@ record BackupRestoreWiring(
         SchemaRegistryStore schemas) {
     private static final int BACKUP_THREADS = 2;
 
+    /** Adds the services for backups and restores, and returns the backups. */
+    ClusterBackupRuntime addTo(BrokerLifecycle lifecycle, BrokerMetrics metrics) {
+        ClusterBackupRuntime backups = startBackups(metrics);
+        lifecycle.addService(restoreService());
+        lifecycle.addService(backupService(backups));
+        return backups;
+    }
+
     /** Creates the backups, and starts them if remote storage is configured. */
-    ClusterBackupRuntime startBackups(BrokerMetrics metrics) {
+    private ClusterBackupRuntime startBackups(BrokerMetrics metrics) {
         RemoteStorageConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);
         LagOffsetFetcher leaders = new LagOffsetFetcher(
@@ -117,7 +126,7 @@ record BackupRestoreWiring(
         }
     }
 
-    BindableService backupService(ClusterBackupRuntime backups) {
+    private BindableService backupService(ClusterBackupRuntime backups) {
         return new BackupServiceApi(
                 parts.config().brokerId(),
                 new RestorePointQueryHandler(
@@ -130,7 +139,7 @@ record BackupRestoreWiring(
                 parts.peers());
     }
 
-    BindableService service() {
+    private BindableService restoreService() {
         RemoteStorageConfig config = parts.config().remote();
         EventLoop loop = threads.taskLoop("restore-tasks", remote.loop().clock());
         Executor work = threads.workers("restore", RestoreBucketLister.THREAD_COUNT);
@@ -162,12 +171,14 @@ record BackupRestoreWiring(
     /** The source's backups stay at least until this cluster has saved its own offsets. */
     private void keepSweeping(RestoreContext context) {
         Duration deleteDelay = parts.settings().atStart().get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY);
-        long delayMs = Math.max(
-                deleteDelay.toMillis(), 2 * backupIntervalMs());
+        long delayMs = Math.max(deleteDelay.toMillis(), 2 * backupIntervalMs());
         remote.tasks().start(new FormerClusterObjectCleaner(context, delayMs));
     }
 
     private long backupIntervalMs() {
-        return parts.settings().atStart().get(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL).toMillis();
+        return parts.settings()
+                .atStart()
+                .get(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL)
+                .toMillis();
     }
 }

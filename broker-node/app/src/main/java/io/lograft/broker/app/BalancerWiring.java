@@ -3,6 +3,7 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.api.balance.BalanceServiceApi;
 import io.lograft.broker.api.balance.BalancerDiskReporter;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
@@ -45,7 +46,12 @@ final class BalancerWiring implements BalancerPort {
         this.runtime = new BalancerRuntime(loop, this);
     }
 
-    void start(BrokerMetrics metrics) {
+    void addTo(BrokerLifecycle lifecycle, LocalReplicaDescriber replicas, BrokerMetrics metrics) {
+        lifecycle.addService(service(replicas));
+        lifecycle.onStart(() -> start(metrics));
+    }
+
+    private void start(BrokerMetrics metrics) {
         Map<Metric, ToDoubleFunction<BalanceStatus>> gauges = Map.of(
                 Metric.BALANCE_MOVES, status -> (double) status.inProgress().count(),
                 Metric.BALANCE_BYTES_LEFT,
@@ -58,7 +64,7 @@ final class BalancerWiring implements BalancerPort {
         runtime.start();
     }
 
-    BindableService service(LocalReplicaDescriber replicas) {
+    private BindableService service(LocalReplicaDescriber replicas) {
         return new BalanceServiceApi(
                 parts.state(),
                 parts.clientCommands(),

@@ -3,11 +3,15 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.mirror.MirrorServiceApi;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
@@ -34,7 +38,8 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
             BrokerAuthorizer authorizer,
             Consumer<Throwable> fatal) {
         BrokerSettings settings = parts.settings().atStart();
-        MirrorClientConfigReader files = new MirrorClientConfigReader(settings.find(MirrorSettingTable.MIRROR_CONFIG_DIR));
+        MirrorClientConfigReader files =
+                new MirrorClientConfigReader(settings.find(MirrorSettingTable.MIRROR_CONFIG_DIR));
         MirrorSchemaCopiers registries =
                 new MirrorSchemaCopiers(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
         UserAclQuotaChangeService access = new UserAclQuotaChangeService(parts.session()::submit);
@@ -60,5 +65,12 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
         parts.session().addListener((before, now, records) -> registries.forgetEnded(now));
         parts.session().addListener((before, now, records) -> runtime.follow(now));
         return new MirrorWiring(runtime, new MirrorServiceApi(runtime, access));
+    }
+
+    void addTo(BrokerLifecycle lifecycle, BrokerMetrics metrics) {
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.MIRRORS.label(), runtime::usedBytes);
+        lifecycle.addService(service);
+        lifecycle.addMetrics(detail -> runtime.metrics());
+        lifecycle.onStop(StopStage.BEFORE_DRAIN, runtime::close);
     }
 }

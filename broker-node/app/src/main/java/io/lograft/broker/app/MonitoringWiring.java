@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.operations.DiagnosticsServiceApi;
@@ -9,11 +8,14 @@ import io.lograft.broker.api.operations.HealthSnapshotGatherer;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.logging.LoggingSettingsApplier;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -57,7 +59,7 @@ import java.util.function.Supplier;
  * Creates and connects a broker's monitoring: the metrics scrape, the event log, the findings, the metrics history, and the
  * operations and diagnostics services. It also applies dynamic logging settings.
  */
-final class MonitoringWiring implements AutoCloseable {
+final class MonitoringWiring {
     private static final long TICK_MS = 1_000;
     private static final long GROUPS_MS_MAX = 1_000;
 
@@ -141,6 +143,7 @@ final class MonitoringWiring implements AutoCloseable {
                 worker);
         historyService = new HistoryServiceApi(state, history, peers, worker);
         findings.register(metrics);
+        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.QUEUES.label(), queues::usedBytes);
         metrics.register(
                 Metric.POLICY_VIOLATIONS,
                 () -> policies.violations(state.image()).size());
@@ -177,8 +180,17 @@ final class MonitoringWiring implements AutoCloseable {
         return VoterShortage.of(state.configuredVoters(), state.voters(), state.image());
     }
 
+    void addTo(BrokerLifecycle lifecycle, EventLoop metadata, BrokerSettingsAnnouncer announcer) {
+        lifecycle.addService(service);
+        lifecycle.addService(diagnostics);
+        lifecycle.addService(historyService);
+        lifecycle.addMetrics(this::scrape);
+        lifecycle.onStart(() -> start(metadata, announcer));
+        lifecycle.onStop(StopStage.SERVICES, worker::close);
+    }
+
     /** To be called before the session starts. */
-    void start(EventLoop metadata, BrokerSettingsAnnouncer announcer) {
+    private void start(EventLoop metadata, BrokerSettingsAnnouncer announcer) {
         BrokerSession session = parts.session();
         session.addListener((before, now, records) -> {
             eventLog.changed(before, now, records, clock.wallMs());
@@ -197,16 +209,8 @@ final class MonitoringWiring implements AutoCloseable {
         });
     }
 
-    BindableService diagnostics() {
-        return diagnostics;
-    }
-
-    BindableService service() {
-        return service;
-    }
-
     /** Returns all metrics. Blocks for up to five seconds while it queries the leaders for consumer lag. */
-    String scrape(HealthAndMetricsEndpoints.Detail detail) {
+    private String scrape(HealthAndMetricsEndpoints.Detail detail) {
         ClusterImage image = parts.session().image();
         CompletableFuture<OpenTransactionMetrics> backlog =
                 OpenTransactionMetrics.of(parts.registry().all());
@@ -254,14 +258,5 @@ final class MonitoringWiring implements AutoCloseable {
         return parts.session().controller().isPresent()
                 ? parts.coordinators().offsetSummaries(GROUPS_MS_MAX).join()
                 : List.of();
-    }
-
-    BindableService historyService() {
-        return historyService;
-    }
-
-    @Override
-    public void close() {
-        worker.close();
     }
 }

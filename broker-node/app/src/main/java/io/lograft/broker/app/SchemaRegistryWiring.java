@@ -1,7 +1,8 @@
 package io.lograft.broker.app;
 
-import io.grpc.BindableService;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
 import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.listeners.RegistryRestSchemaEncoders;
@@ -48,7 +49,7 @@ import java.util.function.Consumer;
  * Creates the built-in schema registry with its store, threads, gRPC services and REST listener, and connects it to the
  * rest of the broker.
  */
-final class SchemaRegistryWiring implements AutoCloseable {
+final class SchemaRegistryWiring {
     private static final long FOLLOW_MS = 1_000;
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int CALLS_MAX = 1_000;
@@ -56,6 +57,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
     private static final Duration SEARCH_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final SecurityWiring security;
+    private final BrokerSession session;
     private final BlockingTaskPool checks;
 
     /** Client calls wait for inter-broker calls, so each kind has its own concurrency limit. */
@@ -90,7 +92,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
         clientCalls = new BoundedVirtualThreadExecutor("schema-call", CALLS_MAX, fatal);
         brokerCalls = new BoundedVirtualThreadExecutor("schema-log", CALLS_MAX, fatal);
         following = new BoundedVirtualThreadExecutor("schema-follow", 1, fatal);
-        BrokerSession session = parts.session();
+        session = parts.session();
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.SCHEMAS,
                 session::image,
@@ -146,16 +148,18 @@ final class SchemaRegistryWiring implements AutoCloseable {
         return new RegistryRestSchemaEncoders(reads);
     }
 
-    BindableService clientService() {
-        return new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls));
-    }
-
-    BindableService brokerService() {
-        return ledLog;
+    void addTo(BrokerLifecycle lifecycle, EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) {
+        lifecycle.addService(
+                new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls)));
+        lifecycle.addService(ledLog);
+        lifecycle.addMetrics(detail ->
+                validation.metrics(topic -> session.image().topic(topic).isPresent()));
+        lifecycle.onStart(() -> start(timers, metrics, others));
+        lifecycle.onStop(StopStage.FRONTS, this::close);
     }
 
     /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
-    void start(EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) throws PortTakenException {
+    private void start(EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) throws PortTakenException {
         metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
         metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());
         metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
@@ -166,8 +170,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
         endpoint.open(new SchemaRegistryRestHandler(reads, changes, security.httpAuthenticator()::caller), others);
     }
 
-    @Override
-    public void close() {
+    private void close() {
         endpoint.close();
         following.close();
         clientCalls.close();

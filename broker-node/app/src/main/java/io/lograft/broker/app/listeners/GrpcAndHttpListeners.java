@@ -53,7 +53,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
 
     private final NetworkConfig network;
     private final SecurityWiring security;
-    private final List<BindableService> services;
+
     /**
      * Relayed calls have their own channels. A broker closes a connection whose calls hold too much memory, and that
      * must not affect replication.
@@ -65,39 +65,40 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
     private final ThreadPerTask httpThreads;
     private final HealthStatusManager health = new HealthStatusManager();
     private final AtomicReference<ServingStatus> published = new AtomicReference<>();
+    private List<BindableService> services = List.of();
     private GrpcAuthInterceptor gate;
     private Server server;
     private HttpListener http;
 
-    /**
-     * Creates the listeners without opening their ports.
-     *
-     * @param services all gRPC services except health and reflection
-     */
+    /** Creates the listeners without opening their ports. */
     public GrpcAndHttpListeners(
             NetworkConfig network,
             SecurityWiring security,
-            List<BindableService> services,
             PeerChannels peers,
             MicrometerMetrics metrics,
             BrokerReadiness readiness,
             Consumer<Throwable> fatal) {
         this.network = network;
         this.security = security;
-        this.services = List.copyOf(services);
         this.relays = peers.forRelays();
         this.metrics = metrics;
         this.readiness = readiness;
         this.httpThreads = new ThreadPerTask("http", fatal);
     }
 
-    /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
+    /**
+     * Opens both ports; fails with a {@link PortTakenException} that names the listener.
+     *
+     * @param services all gRPC services except health and reflection
+     */
     public void start(
+            List<BindableService> services,
             CallTargetCheck targetCheck,
             LeaderReadinessGate leaderWaits,
             Function<HealthAndMetricsEndpoints.Detail, String> scrape,
-            Consumer<HttpRouter> console)
+            Consumer<HttpRouter> features)
             throws IOException {
+        this.services = List.copyOf(services);
         gate = security.newGate(leaderWaits);
         GrpcCallMemoryLimiter budgets =
                 new GrpcCallMemoryLimiter(security.transport().admission());
@@ -125,7 +126,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
         }
         publishHealth();
         try {
-            startHttp(scrape, console);
+            startHttp(scrape, features);
         } catch (IOException taken) {
             throw new PortTakenException("http", network.http(), taken);
         }
@@ -163,12 +164,12 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
                         health.setStatus(service.getServiceDescriptor().getName(), status));
     }
 
-    private void startHttp(Function<HealthAndMetricsEndpoints.Detail, String> scrape, Consumer<HttpRouter> console)
+    private void startHttp(Function<HealthAndMetricsEndpoints.Detail, String> scrape, Consumer<HttpRouter> features)
             throws IOException {
         HealthAndMetricsEndpoints monitoring = new HealthAndMetricsEndpoints(security.httpAuthenticator());
         HttpRouter routes = newRouter(monitoring);
         monitoring.addMetrics(routes, scrape);
-        console.accept(routes);
+        features.accept(routes);
         http = new HttpListener(
                 security.transport(),
                 security.tls(),
@@ -199,7 +200,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
                 : new InetSocketAddress(listener.host(), listener.port());
     }
 
-    /** Returns in-process access to the gRPC services, for another protocol front of this broker. */
+    /** Returns in-process access to the gRPC services, for another protocol front. Call it after the start. */
     public InProcessGrpcInvoker localCalls() {
         return new InProcessGrpcInvoker(services, readiness::isCutOff, RestApi.WRITE_ACCEPT_TIMEOUT);
     }

@@ -2,6 +2,8 @@ package io.lograft.broker.app.listeners;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.budget.MemoryBudgetCategory;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * The listener for the REST API that serves records and queues. It uses the same TLS settings as the broker's HTTP
  * listener. An instance is opened and closed only once.
  */
-public final class RestEndpoint implements AutoCloseable {
+public final class RestEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(RestEndpoint.class);
 
     private final BrokerConfig config;
@@ -52,8 +54,20 @@ public final class RestEndpoint implements AutoCloseable {
         this.threads = new ThreadPerTask("rest", fatal);
     }
 
+    public void addTo(
+            BrokerLifecycle lifecycle,
+            GrpcAndHttpListeners others,
+            ProduceSchemaValidation schemas,
+            RestSchemaEncoders encoders,
+            Clock clock) {
+        lifecycle.addMetrics(
+                detail -> skipped.metrics(topic -> session.image().topic(topic).isPresent()));
+        lifecycle.onStart(() -> open(others, schemas, encoders, clock));
+        lifecycle.onStop(StopStage.FRONTS, this::close);
+    }
+
     /** Does nothing unless the configuration names the listener. */
-    public void open(
+    private void open(
             GrpcAndHttpListeners others, ProduceSchemaValidation schemas, RestSchemaEncoders encoders, Clock clock)
             throws PortTakenException {
         if (config.rest().isEmpty()) {
@@ -99,11 +113,6 @@ public final class RestEndpoint implements AutoCloseable {
                         TopicWriteRules.of(image, topic, ReplicationStackSettingsFactory.replicaDefaults(config)));
     }
 
-    /** Returns the counts of skipped records in Prometheus' text format. */
-    public String metrics() {
-        return skipped.metrics(topic -> session.image().topic(topic).isPresent());
-    }
-
     /** Returns where the listener is open. Any thread may call this. */
     public DescribeRestListenerResponse describe() {
         HttpListener open = port;
@@ -117,8 +126,7 @@ public final class RestEndpoint implements AutoCloseable {
                 .build();
     }
 
-    @Override
-    public void close() {
+    private void close() {
         if (port != null) {
             port.close();
         }

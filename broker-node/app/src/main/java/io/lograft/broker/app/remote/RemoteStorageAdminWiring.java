@@ -2,6 +2,8 @@ package io.lograft.broker.app.remote;
 
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageStatusCollector;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadSource;
@@ -25,7 +27,9 @@ public record RemoteStorageAdminWiring(
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;
 
-    public RemoteStorageServiceApi service(
+    /** Creates the service, adds it to the broker, and returns it. */
+    public RemoteStorageServiceApi addTo(
+            BrokerLifecycle lifecycle,
             ClusterState state,
             LocalReplicaDescriber replicas,
             ClusterBackupRuntime backups,
@@ -40,7 +44,7 @@ public record RemoteStorageAdminWiring(
                 backups,
                 replicas,
                 settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis());
-        return new RemoteStorageServiceApi(
+        RemoteStorageServiceApi service = new RemoteStorageServiceApi(
                 new RemoteStorageStatusCollector(
                         state, status, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
                 new ObjectStoreProbe(
@@ -50,5 +54,8 @@ public record RemoteStorageAdminWiring(
                         new BucketVerifierMetadataView(state::image, member.session()::barrier),
                         clock::nowMs),
                 fatal);
+        lifecycle.addService(service);
+        lifecycle.onStop(StopStage.RESOURCES, service::close);
+        return service;
     }
 }

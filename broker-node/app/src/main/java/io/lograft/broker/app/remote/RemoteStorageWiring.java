@@ -1,6 +1,8 @@
 package io.lograft.broker.app.remote;
 
 import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
@@ -44,7 +46,7 @@ import java.util.stream.Stream;
  * Creates and holds a broker's remote storage components: the object store, uploads and remote reads, with their
  * threads and metrics.
  */
-public final class RemoteStorageWiring implements AutoCloseable {
+public final class RemoteStorageWiring {
     /** The threads for manifests, sweeps and deletions, beside one for each object that is being uploaded. */
     private static final int OTHER_UPLOAD_THREADS = 4;
 
@@ -66,18 +68,24 @@ public final class RemoteStorageWiring implements AutoCloseable {
         public static Limits of(BrokerSettings settings) {
             return new Limits(
                     settings.find(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Pacer.UNLIMITED),
-                    settings.find(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Pacer.UNLIMITED),
+                    settings.find(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE)
+                            .orElse(Pacer.UNLIMITED),
                     settings.get(ProducedRecordSettingTable.PRODUCER_EXPIRY).toMillis());
         }
     }
 
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorageWiring(
-            BrokerConfig config, BrokerSettings settings, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
+            BrokerConfig config,
+            BrokerSettings settings,
+            BrokerReplicationStack member,
+            ThreadSource threads,
+            BrokerMetrics metrics) {
         BrokerSession session = member.session();
         Limits limits = Limits.of(settings);
         int uploadsMax = settings.get(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY);
-        long deleteDelayMs = settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis();
+        long deleteDelayMs =
+                settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis();
         DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
                 () -> keptManifests(session.image()),
                 () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
@@ -215,8 +223,7 @@ public final class RemoteStorageWiring implements AutoCloseable {
         return reads;
     }
 
-    @Override
-    public void close() {
-        store.close();
+    public void addTo(BrokerLifecycle lifecycle) {
+        lifecycle.onStop(StopStage.RESOURCES, store::close);
     }
 }

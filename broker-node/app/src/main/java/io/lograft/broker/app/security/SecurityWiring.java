@@ -19,6 +19,8 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.SecurityConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.process.FileDescriptorBudget;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
@@ -102,9 +104,13 @@ public final class SecurityWiring implements AutoCloseable {
     private final Set<String> meteredUsers = new HashSet<>();
     private final PlaintextBrokerAllowList plaintextPeers = new PlaintextBrokerAllowList(Clock.SYSTEM);
 
-    /** Reads the certificates; the image is not asked for before {@link #start}. */
+    /** Reads the certificates; the image is not asked for before the broker starts. */
     public SecurityWiring(
-            BrokerConfig config, BrokerSettings settings, Supplier<ClusterImage> image, int networkThreads, Consumer<Throwable> fatal)
+            BrokerConfig config,
+            BrokerSettings settings,
+            Supplier<ClusterImage> image,
+            int networkThreads,
+            Consumer<Throwable> fatal)
             throws IOException, ConfigException {
         this.config = config;
         SecurityConfig security = config.security();
@@ -178,7 +184,14 @@ public final class SecurityWiring implements AutoCloseable {
         }
     }
 
-    public void start(BrokerMetrics metrics) {
+    /** Adds the start and the stop, also that of the transport. */
+    public void addTo(BrokerLifecycle lifecycle, BrokerMetrics metrics) {
+        lifecycle.onStart(() -> start(metrics));
+        lifecycle.onStop(StopStage.SERVICES, this::close);
+        lifecycle.onStop(StopStage.RESOURCES, transport::close);
+    }
+
+    private void start(BrokerMetrics metrics) {
         AuditLogger audit = authorizer.audit();
         metrics.register(Metric.FAILED_LOGINS, () -> audit.count(AuditLogger.Event.LOGIN_FAILED));
         metrics.register(Metric.RENEWED_STREAMS, () -> audit.count(AuditLogger.Event.RENEWED));
@@ -219,7 +232,7 @@ public final class SecurityWiring implements AutoCloseable {
                 .orElse(Double.POSITIVE_INFINITY);
     }
 
-    /** Returns the gRPC transport, which the caller must close. */
+    /** Returns the gRPC transport, which {@link #close} leaves open. */
     public GrpcTransport transport() {
         return transport;
     }

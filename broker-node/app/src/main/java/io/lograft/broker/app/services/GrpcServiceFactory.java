@@ -179,14 +179,13 @@ public final class GrpcServiceFactory {
 
     private GrpcServiceFactory() {}
 
-    /** All services but health and reflection. */
+    /** Returns the services for partitions, metadata and coordinators. The optional features add their own. */
     public static List<BindableService> of(
             Parts parts,
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             Threads threads,
-            BrokerMetrics metrics,
-            List<BindableService> others) {
+            BrokerMetrics metrics) {
         BrokerSession session = parts.session();
         ClusterState state = parts.state();
         GrpcListOffsetsHandler offsets =
@@ -242,7 +241,6 @@ public final class GrpcServiceFactory {
                                 new RedriveOffsetCommitter(coordinators.groups(), parts.peers())),
                         threads.fetch()),
                 new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.metadata())));
-        services.addAll(others);
         return List.copyOf(services);
     }
 }

@@ -60,13 +60,7 @@ class GrpcAndHttpListenersTest {
     private final BrokerReadiness readiness = new BrokerReadiness(new BrokerId(1));
     private final HostPort anyPort = new HostPort("127.0.0.1", 0);
     private final GrpcAndHttpListeners endpoints = new GrpcAndHttpListeners(
-            new NetworkConfig(anyPort, anyPort, anyPort, anyPort),
-            security,
-            List.of(new MetadataServiceGrpc.MetadataServiceImplBase() {}),
-            peers,
-            metrics,
-            readiness,
-            broken -> {});
+            new NetworkConfig(anyPort, anyPort, anyPort, anyPort), security, peers, metrics, readiness, broken -> {});
     private ManagedChannel channel;
 
     @BeforeEach
@@ -245,7 +239,7 @@ class GrpcAndHttpListenersTest {
 
     private String refusal(NetworkConfig network) {
         GrpcAndHttpListeners others = new GrpcAndHttpListeners(
-                network, security, List.of(), peers, metrics, new BrokerReadiness(new BrokerId(2)), broken -> {});
+                network, security, peers, metrics, new BrokerReadiness(new BrokerId(2)), broken -> {});
         try {
             return assertThrows(PortTakenException.class, () -> open(others)).getMessage();
         } finally {
@@ -307,6 +301,7 @@ class GrpcAndHttpListenersTest {
 
     private void open(GrpcAndHttpListeners ports) throws IOException {
         ports.start(
+                List.of(new MetadataServiceGrpc.MetadataServiceImplBase() {}),
                 new CallTargetCheck(1, () -> "ours"),
                 LeaderReadinessGate.NONE,
                 detail -> metrics.scrape() + "detail " + detail,

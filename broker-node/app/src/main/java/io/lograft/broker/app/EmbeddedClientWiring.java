@@ -1,0 +1,83 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.lifecycle.StopStage;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.cluster.SettingChangeListener;
+import io.lograft.broker.console.ConsoleAccessPolicy;
+import io.lograft.broker.console.ConsoleHandler;
+import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
+import io.lograft.broker.gateway.LogServiceApi;
+import io.lograft.broker.schema.records.TopicSchemaIdScanner;
+import io.lograft.metadata.control.BrokerSettings;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Creates the features that work as SDK clients of their own broker: the simple API and the console. */
+final class EmbeddedClientWiring {
+    private final GrpcServiceFactory.Parts parts;
+    private final SecurityWiring security;
+    private final EmbeddedClientFactory clients;
+    private final EmbeddedConsumerMemoryBudget readBudget;
+
+    /** {@code ownAddress} returns the address of the broker's gRPC listener, once that is open. */
+    EmbeddedClientWiring(GrpcServiceFactory.Parts parts, SecurityWiring security, Supplier<String> ownAddress) {
+        this.parts = parts;
+        this.security = security;
+        clients = new EmbeddedClientFactory(
+                ownAddress, security.credentials(), parts.config().operations().rack());
+        readBudget = new EmbeddedConsumerMemoryBudget(
+                security.transport().admission().budgets());
+    }
+
+    /** Returns the scanner with which the schema registry reads topics. */
+    TopicSchemaIdScanner schemaIdScanner() {
+        return SchemaRegistryWiring.records(clients, readBudget, parts.session());
+    }
+
+    void addTo(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
+        addSimpleApi(lifecycle, fatal);
+        addConsole(lifecycle);
+    }
+
+    private void addSimpleApi(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
+        BrokerSettings settings = parts.settings().atStart();
+        LogServiceApi service = new LogServiceApi(
+                clients,
+                security.renewalTickets().renewerWith(parts.peers()),
+                limits(settings),
+                security.transport().admission().budgets(),
+                readBudget,
+                security.authorizer().requests().unserved(),
+                fatal);
+        parts.session().addListener(new SettingChangeListener<>(settings, this::limits, service::limitTo));
+        lifecycle.addService(service);
+        lifecycle.onStop(StopStage.SESSIONS, service::close);
+    }
+
+    private SimpleApiLimits limits(BrokerSettings settings) {
+        return SimpleApiLimits.of(settings, parts.config().heap().plan());
+    }
+
+    private void addConsole(BrokerLifecycle lifecycle) {
+        BrokerConfig config = parts.config();
+        ConsoleHandler console = new ConsoleHandler(
+                new ConsoleAccessPolicy(
+                        config.operations().hasConsole(),
+                        config.network().http().host(),
+                        config.network().advertised().host(),
+                        config.operations().consoleHosts(),
+                        config.operations().takesRemoteChanges()),
+                config.security().consoleSignOn(),
+                security.httpAuthenticator(),
+                clients,
+                readBudget,
+                config.operations().decoders());
+        lifecycle.addRoutes(console::addTo);
+        lifecycle.onStop(StopStage.FRONTS, console::close);
+    }
+}
