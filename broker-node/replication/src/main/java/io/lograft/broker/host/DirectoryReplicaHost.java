@@ -8,15 +8,11 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
-import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
-import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -29,16 +25,12 @@ import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
-import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,18 +40,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Opens, closes and deletes the replicas of one log directory, as {@link ReplicaLifecycle} decides. The methods may be
- * called by any thread, and do their work in order on the directory's storage thread.
+ * Runs the replicas of one log directory, as {@link ReplicaLifecycle} decides. A log on which no replica runs belongs
+ * to {@link InactiveLogs}. The methods may be called by any thread, and do their work in order on the directory's
+ * storage thread.
  */
 public final class DirectoryReplicaHost {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryReplicaHost.class);
     private static final long LOG_TICK_MS = 1_000;
     private static final long SPACE_CHECK_MS = 250;
 
@@ -90,15 +79,6 @@ public final class DirectoryReplicaHost {
         ReplicaRuntime.Parts of(PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica);
     }
 
-    /** The directory has failed or is stopping, and is not written to any more. */
-    static final class ClosedException extends IOException {
-        private static final long serialVersionUID = 1;
-
-        private ClosedException(LogDirectory directory) {
-            super(directory + " is closed");
-        }
-    }
-
     /** The log under a partition's name belongs to a former topic. */
     static final class OtherTopicException extends IOException {
         private static final long serialVersionUID = 1;
@@ -113,32 +93,23 @@ public final class DirectoryReplicaHost {
     private final Setup setup;
     private final LocalReplicaRegistry registry;
     private final ReplicaDependencies dependencies;
-    private final Clock clock;
-    private final Executor storage;
+    private final DirectoryStorageThread storage;
     private final Executor recoveryThreads;
     private final Map<EventLoop, PartitionLoopContext> contexts = new HashMap<>();
     private final DeletedLogPurger purger;
     private final ReplicaCheckpointWriter checkpoints;
     private final ParallelLogCreator logCreator;
     private final JournalFlushBatcher journal;
+    private final InactiveLogs inactiveLogs;
+    private final DirectoryRecovery recovery;
+    private final DirectoryMoveCopies copies;
+    private final FreeSpaceWatch freeSpace;
+
     /** Changed by the storage thread. */
     private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
 
-    /** The refills that lacked room when the free space was last measured. Changed by the storage thread. */
-    private volatile Set<PartitionId> stalledRefills = Set.of();
-
-    // Owned by the storage thread.
-    private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
-    /** The logs that this process has closed without a flush, and may open again. */
-    private final Set<TopicPartition> abandoned = new HashSet<>();
-
-    private final List<Runnable> awaitingRoom = new ArrayList<>();
-    /** Replicas that have stopped for a move, until their logs are closed. */
+    /** Replicas that have stopped for a move, until their logs are closed. Owned by: storage thread. */
     private final List<ReplicaRuntime> releasing = new ArrayList<>();
-
-    private boolean hasUnflushedLog;
-    private boolean isRecovered;
-    private boolean isClosed;
 
     /** Creates a host. No log is opened before {@link #recover}. */
     public DirectoryReplicaHost(
@@ -147,13 +118,18 @@ public final class DirectoryReplicaHost {
         this.setup = setup;
         this.registry = registry;
         this.dependencies = dependencies;
-        clock = setup.loops().loopFor(0).clock();
-        storage = setup.threads().workers("storage " + directory, 1);
+        Clock clock = setup.loops().loopFor(0).clock();
+        storage = new DirectoryStorageThread(directory, setup.threads().workers("storage " + directory, 1));
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
         purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
         logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
-        checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
+        checkpoints = new ReplicaCheckpointWriter(directory, storage::unlessClosed, dependencies, running);
         journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);
+        inactiveLogs = new InactiveLogs(directory, storage, purger, clock);
+        recovery = new DirectoryRecovery(
+                directory, storage, recoveryThreads, inactiveLogs, purger, dependencies.failures(), clock);
+        copies = new DirectoryMoveCopies(directory, storage, purger, dependencies.failures());
+        freeSpace = new FreeSpaceWatch(directory, storage, dependencies.diskBudget(), running);
         for (EventLoop loop : setup.loops().all()) {
             contexts.put(
                     loop,
@@ -169,77 +145,33 @@ public final class DirectoryReplicaHost {
         }
         setup.loops()
                 .loopFor(0)
-                .scheduleEvery(SPACE_CHECK_MS, NonOverlappingTask.on(this::unlessClosed, this::checkFreeSpace));
+                .scheduleEvery(SPACE_CHECK_MS, NonOverlappingTask.on(storage::unlessClosed, freeSpace::check));
         setup.loops()
                 .loopFor(0)
                 .scheduleEvery(
                         setup.settings().journal().config().ageMs(),
-                        NonOverlappingTask.on(this::unlessClosed, journal::age));
+                        NonOverlappingTask.on(storage::unlessClosed, journal::age));
     }
 
     /** Opens and recovers every log of the directory; to be done once, before anything else. */
     public CompletableFuture<RecoveredLogs> recover(LogConfig config) {
-        return FileIoTask.supply(storage, () -> {
-                    directory.beginWriting();
-                    journal.begin(directory);
-                    new FutureReplicas(directory.store()).markUnfinishedForDeletion();
-                    directory.setAsideLogs().find();
-                    return RecoveredLogs.recover(directory, config, clock, round("opened"));
-                })
-                .thenCompose(Function.identity())
-                .thenApplyAsync(
-                        found -> {
-                            found.logs().values().forEach(log -> recovered.put(log.name(), log));
-                            isRecovered = true;
-                            logWarnings();
-                            // A former process may have left deleted logs.
-                            purger.begin();
-                            deleteFormerJournalsSoon();
-                            return found;
-                        },
-                        storage);
+        return recovery.recover(config, journal);
     }
 
-    /** Adds the unclaimed logs that the metadata lists again to those found at startup, and returns their names. */
-    CompletableFuture<List<TopicPartition>> reclaim(
-            ReplicaAssignment place, ClusterImage image, RecoveredLogs found, LogConfig config) {
-        return FileIoTask.supply(storage, () -> {
-            requireOpen();
-            List<InventoryEntry> logs = SetAsideLogKeeper.reclaim(
-                    directory, place, image, found.logs().keySet());
-            for (InventoryEntry log : logs) {
-                found.open(log, () -> directory.openReclaimed(log, config, clock.wallMs()));
-                log.id().map(found.logs()::get).ifPresent(opened -> recovered.put(opened.name(), opened));
-            }
-            return logs.stream().map(log -> log.folder().partition()).toList();
-        });
+    DirectoryRecovery recovery() {
+        return recovery;
     }
 
-    private void logWarnings() {
-        directory.takeWarnings().forEach(warning -> LOG.warn("{}: {}", directory, warning));
+    InactiveLogs inactiveLogs() {
+        return inactiveLogs;
     }
 
-    /** Deletes the journals of earlier processes in the background, unless a log still needs them. Any thread. */
-    void deleteFormerJournalsSoon() {
-        if (directory.hasFormerJournals()) {
-            unlessClosed(() -> recoveryThreads.execute(this::deleteFormerJournals));
-        }
+    DirectoryMoveCopies copies() {
+        return copies;
     }
 
-    private void deleteFormerJournals() {
-        try {
-            directory.deleteFormerJournals();
-        } catch (IOException failed) {
-            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
-                dependencies.failures().failed("the journal", failed);
-            } else {
-                LOG.warn("{} keeps its former journal until the next start: {}", directory, DiskFault.describe(failed));
-            }
-        }
-    }
-
-    private ParallelLogTaskRunner.Round round(String verb) {
-        return new ParallelLogTaskRunner.Round(verb, directory.toString(), recoveryThreads);
+    FreeSpaceWatch freeSpace() {
+        return freeSpace;
     }
 
     // ---- one replica
@@ -255,7 +187,7 @@ public final class DirectoryReplicaHost {
         Consumer<PartitionLog> start = log -> start(spec, log, opened);
         storage.execute(() -> {
             try {
-                Optional<PartitionLog> existing = existingLog(spec);
+                Optional<PartitionLog> existing = inactiveLogs.take(spec);
                 if (existing.isPresent()) {
                     start.accept(existing.get());
                 } else if (spec.configuration().election().comparesLogs()
@@ -272,36 +204,8 @@ public final class DirectoryReplicaHost {
         return opened;
     }
 
-    private Optional<PartitionLog> existingLog(DesiredReplicaState spec) throws IOException {
-        requireOpen();
-        TopicPartition name = spec.name();
-        TopicId topic = spec.id().topic();
-        Optional<InventoryEntry> copy = directory.findCopy(spec.id());
-        if (copy.isPresent()) {
-            // The metadata points to this copy, so a log beside it is older.
-            deleteNow(name, topic);
-            directory.promoteCopy(copy.get(), name);
-        }
-        if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
-            return Optional.of(recovered.remove(name));
-        }
-        Optional<InventoryEntry> found = directory.find(name);
-        if (found.isEmpty()) {
-            return Optional.empty();
-        }
-        if (!found.get().topic().orElse(topic).equals(topic)) {
-            throw new OtherTopicException();
-        }
-        PartitionLog log = abandoned.contains(name)
-                ? directory.openAbandoned(name, spec.log(), clock.wallMs())
-                : directory.openPartition(name, spec.log(), clock.wallMs());
-        abandoned.remove(name);
-        logWarnings();
-        return Optional.of(log);
-    }
-
     private PartitionLog newLog(DesiredReplicaState spec) throws IOException {
-        requireOpen();
+        storage.requireOpen();
         return directory.createPartition(
                 spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
     }
@@ -327,7 +231,7 @@ public final class DirectoryReplicaHost {
             running.put(spec.id(), runtime);
             opened.complete(runtime);
         } catch (IOException failed) {
-            recovered.put(spec.name(), log);
+            inactiveLogs.add(spec.name(), log);
             opened.completeExceptionally(failed);
         }
     }
@@ -346,12 +250,7 @@ public final class DirectoryReplicaHost {
     }
 
     private CompletableFuture<Void> discard(ReplicaRuntime runtime) {
-        return unregisterAndStop(runtime).thenRunAsync(() -> abandon(runtime), storage);
-    }
-
-    private void abandon(ReplicaRuntime stopped) {
-        abandoned.add(stopped.topicPartition());
-        stopped.log().abandon();
+        return unregisterAndStop(runtime).thenRunAsync(() -> inactiveLogs.abandon(runtime), storage);
     }
 
     private CompletableFuture<Void> unregisterAndStop(ReplicaRuntime runtime) {
@@ -360,127 +259,13 @@ public final class DirectoryReplicaHost {
         return runtime.stop();
     }
 
-    /**
-     * Executes {@link ReplicaLifecycleEffect.Delete}: the name is free afterwards, and the files go in the background.
-     */
-    CompletableFuture<Void> delete(TopicPartition name, TopicId topic) {
-        // The second step waits behind the first steps of all other deletions, so they share a write of the inventory.
-        return write(() -> {
-                    abandonIdleLog(name);
-                    directory.unlist(name);
-                })
-                .thenCompose(unlisted -> write(() -> deleteNow(name, topic)));
-    }
-
-    private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
-        abandonIdleLog(name);
-        if (directory.deletePartition(name, topic)) {
-            purger.begin();
-            LOG.info("{} is deleted here, and its files are being removed in the background", name);
-        }
-    }
-
-    private void abandonIdleLog(TopicPartition name) {
-        abandoned.remove(name);
-        Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-    }
-
     /** Executes {@link ReplicaLifecycleEffect.Rename}. */
     CompletableFuture<Void> rename(PartitionId id, TopicPartition from, TopicPartition to) {
         return replica(id)
                 .map(runtime -> closeReplica(runtime, () -> {}))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenCompose(closed -> write(() -> renameNow(id.topic(), from, to)));
+                .thenCompose(closed -> inactiveLogs.rename(id.topic(), from, to));
     }
-
-    private void renameNow(TopicId topic, TopicPartition from, TopicPartition to) throws IOException {
-        PartitionLog idle = recovered.remove(from);
-        if (idle != null) {
-            try {
-                directory.putCheckpoint(from, closeIdle(idle));
-            } catch (IOException failed) {
-                hasUnflushedLog = true;
-                idle.abandon();
-                throw failed;
-            }
-        }
-        // No replica claims what a former topic has left under the new name.
-        deleteNow(to, topic);
-        if (directory.find(from).isPresent()) {
-            directory.renamePartition(from, to);
-            if (abandoned.remove(from)) {
-                abandoned.add(to);
-            }
-            LOG.info("{} is called {} now", from, to);
-        }
-    }
-
-    /** Runs the task on the storage thread once the disk has room. */
-    void whenRoom(Runnable task) {
-        storage.execute(() -> awaitingRoom.add(task));
-    }
-
-    private void checkFreeSpace() {
-        dependencies.diskBudget().measure(directory);
-        if (!dependencies.diskBudget().isFull()) {
-            awaitingRoom.forEach(Runnable::run);
-            awaitingRoom.clear();
-            stalledRefills = Set.of();
-        } else {
-            stalledRefills = directory.setAsideLogs().known().stream()
-                    .map(SetAsideLogs.Log::id)
-                    .filter(id ->
-                            replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent())
-                    .collect(Collectors.toSet());
-        }
-    }
-
-    /** Returns true if a replica needs the space of its set-aside log to catch up with the leader. */
-    boolean isRefillStalled(PartitionId id) {
-        return stalledRefills.contains(id);
-    }
-
-    /**
-     * Frees the name of a closed log by a step that sets it aside, on the storage thread. The log of a former topic is
-     * deleted instead. The steps that wait together share a write of the inventory.
-     */
-    CompletableFuture<Void> takeOutOfUse(TopicPartition name, PartitionId id, FileIoTask.Step setAside) {
-        return write(() -> {
-                    if (directory
-                            .find(name)
-                            .flatMap(InventoryEntry::id)
-                            .orElse(id)
-                            .equals(id)) {
-                        abandonIdleLog(name);
-                        setAside.run();
-                    } else {
-                        deleteNow(name, id.topic());
-                    }
-                })
-                .thenCompose(removed -> write(directory::writeRemovals));
-    }
-
-    /** Removes the files of deleted logs in the background. On the storage thread. */
-    void purgeDeletedLogs() {
-        purger.begin();
-    }
-
-    /** Lists the folders with a partition's log on which no replica runs. Fails until recovery has stopped changing them. */
-    CompletableFuture<List<String>> keptFolders(PartitionId id) {
-        return FileIoTask.supply(storage, () -> {
-            requireOpen();
-            if (!isRecovered) {
-                throw new IOException(directory + " is still being recovered");
-            }
-            Set<String> inUse = running.values().stream()
-                    .filter(replica -> !replica.hasFailed())
-                    .map(replica -> replica.topicPartition().toString())
-                    .collect(Collectors.toSet());
-            return directory.setAsideLogs().repairSources(id, inUse);
-        });
-    }
-
-    // ---- moves between directories
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<ReplicaCheckpoint> release(ReplicaRuntime runtime) {
@@ -497,7 +282,7 @@ public final class DirectoryReplicaHost {
     }
 
     private ReplicaCheckpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then) throws IOException {
-        requireOpen();
+        storage.requireOpen();
         releasing.remove(stopped);
         try {
             ReplicaCheckpoint point = stopped.storage().closeLog();
@@ -505,55 +290,9 @@ public final class DirectoryReplicaHost {
             then.run();
             return point;
         } catch (IOException failed) {
-            hasUnflushedLog = true;
-            abandon(stopped);
+            inactiveLogs.abandonUnflushed(stopped);
             dependencies.failures().report(stopped.id(), stopped.topicPartition(), failed);
             throw failed;
-        }
-    }
-
-    /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
-    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, ReplicaCheckpoint point) {
-        return write(() -> directory.addCopy(name, id.topic(), point));
-    }
-
-    /** Deletes the complete copies of these replicas. */
-    void dropCopies(Predicate<PartitionId> isUnwanted) {
-        forEachCopy(isUnwanted, this::dropCopy);
-    }
-
-    /** A change of a move's complete copy. */
-    interface CopyStep {
-        void run(InventoryEntry copy) throws IOException;
-    }
-
-    /** Runs a step on the storage thread for each complete copy of these replicas. */
-    void forEachCopy(Predicate<PartitionId> isMeant, CopyStep step) {
-        unlessClosed(() -> {
-            try {
-                for (InventoryEntry copy : directory.logs(LogFolder.State.COPY)) {
-                    if (copy.id().filter(isMeant).isPresent()) {
-                        step.run(copy);
-                    }
-                }
-            } catch (IOException failed) {
-                if (DiskFault.of(failed) == DiskFault.SHORTAGE) {
-                    LOG.warn("{} keeps unused copies of replicas for now: {}", directory, DiskFault.describe(failed));
-                } else {
-                    dependencies.failures().failed("copies of replicas", failed);
-                }
-            }
-        });
-    }
-
-    private void dropCopy(InventoryEntry copy) {
-        try {
-            directory.deleteCopy(copy);
-            purger.begin();
-        } catch (IOException failed) {
-            dependencies
-                    .failures()
-                    .report(copy.id().orElseThrow(), copy.folder().partition(), failed);
         }
     }
 
@@ -579,30 +318,34 @@ public final class DirectoryReplicaHost {
         return checkpoints.write();
     }
 
+    /**
+     * Lists the folders with a partition's log on which no replica runs. Fails until recovery has stopped changing
+     * them.
+     */
+    CompletableFuture<List<String>> keptFolders(PartitionId id) {
+        return FileIoTask.supply(storage, () -> {
+            storage.requireOpen();
+            recovery.requireRecovered();
+            Set<String> inUse = running.values().stream()
+                    .filter(replica -> !replica.hasFailed())
+                    .map(replica -> replica.topicPartition().toString())
+                    .collect(Collectors.toSet());
+            return directory.setAsideLogs().repairSources(id, inUse);
+        });
+    }
+
+    /** Removes the files of deleted logs in the background. On the storage thread. */
+    void purgeDeletedLogs() {
+        purger.begin();
+    }
+
     CompletableFuture<Void> onDirectory(Runnable task) {
         return CompletableFuture.runAsync(task, storage);
     }
 
-    /** Runs a write on the storage thread. Fails with {@link ClosedException} if the directory is closed. */
+    /** Runs a write on the storage thread. Fails if the directory is closed. */
     CompletableFuture<Void> write(FileIoTask.Step step) {
-        return FileIoTask.execute(storage, () -> {
-            requireOpen();
-            step.run();
-        });
-    }
-
-    private void requireOpen() throws ClosedException {
-        if (isClosed) {
-            throw new ClosedException(directory);
-        }
-    }
-
-    private void unlessClosed(Runnable task) {
-        storage.execute(() -> {
-            if (!isClosed) {
-                task.run();
-            }
-        });
+        return storage.write(step);
     }
 
     // ---- shutdown
@@ -624,11 +367,9 @@ public final class DirectoryReplicaHost {
 
     /** Returns the open logs on which no replica runs. */
     private List<PartitionLog> close() {
-        isClosed = true;
+        storage.close();
         purger.end();
-        List<PartitionLog> idle = List.copyOf(recovered.values());
-        recovered.clear();
-        return idle;
+        return inactiveLogs.takeAll();
     }
 
     /** Stops every replica, flushes and closes the logs, and writes their last checkpoints. */
@@ -640,9 +381,9 @@ public final class DirectoryReplicaHost {
     }
 
     private CompletableFuture<Void> closeAll(Map<TopicPartition, ReplicaCheckpoint> points) throws IOException {
-        requireOpen();
+        storage.requireOpen();
         List<FileIoTask.Step> closings = new ArrayList<>();
-        close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
+        close().forEach(log -> closings.add(() -> points.put(log.name(), inactiveLogs.closeCleanly(log))));
         // No file may be deleted once the directory is unlocked.
         List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
         for (ReplicaRuntime runtime : withOpenLogs()) {
@@ -650,21 +391,16 @@ public final class DirectoryReplicaHost {
             closings.add(
                     () -> points.put(runtime.topicPartition(), runtime.storage().closeLog()));
         }
+        ParallelLogTaskRunner.Round round =
+                new ParallelLogTaskRunner.Round("closed", directory.toString(), recoveryThreads);
         return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
-                .thenCompose(stopped -> ParallelLogTaskRunner.run(round("closed"), closings, FileIoTask.Step::run));
-    }
-
-    /** Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. */
-    private ReplicaCheckpoint closeIdle(PartitionLog log) throws IOException {
-        long highWatermark = directory.highWatermark(log.name());
-        log.closeCleanly();
-        return new ReplicaCheckpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+                .thenCompose(stopped -> ParallelLogTaskRunner.run(round, closings, FileIoTask.Step::run));
     }
 
     /** Marks a clean shutdown after {@link #closeLogs}, so that the next startup skips log recovery. */
     public CompletableFuture<Void> markClean() {
         return FileIoTask.execute(storage, () -> {
-            if (!hasUnflushedLog) {
+            if (!inactiveLogs.hasUnflushedLog()) {
                 directory.closeCleanly();
             }
         });

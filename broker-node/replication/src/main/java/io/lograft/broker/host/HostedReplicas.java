@@ -136,7 +136,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             RecoveredLogs logs = found.get(host.id());
             FileIoTask.then(
                     host.replicas()
-                            .reclaim(
+                            .recovery().reclaim(
                                     new ReplicaAssignment(
                                             controller.registration().id(), host.id()),
                                     controller.image(),
@@ -200,7 +200,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
         keeper.admitted(known.keySet());
         hosts.usable()
-                .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
+                .forEach(host -> host.replicas().copies().drop(id -> !host.id().equals(known.get(id))));
     }
 
     @Override
@@ -412,9 +412,9 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                 awaitFreeName(keeper.remove(directory, name, location), name, location);
             case ReplicaLifecycleEffect.SetAside aside ->
                 awaitFreeName(keeper.setAside(directory, name, location, LogFolder.State.DAMAGED), name, location);
-            case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopies(location.id()::equals);
+            case ReplicaLifecycleEffect.DropCopy drop -> host.copies().drop(location.id()::equals);
             case ReplicaLifecycleEffect.AwaitRoom await ->
-                host.whenRoom(() -> loop.execute(() -> on(name, new ReplicaLifecycleEvent.RoomFound())));
+                host.freeSpace().whenRoom(() -> loop.execute(() -> on(name, new ReplicaLifecycleEvent.RoomFound())));
         }
     }
 

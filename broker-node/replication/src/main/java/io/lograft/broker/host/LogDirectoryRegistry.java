@@ -205,7 +205,7 @@ public final class LogDirectoryRegistry {
                     new LastDirectoryFailedException(hosts.get(id).storage().toString(), cause));
             return;
         }
-        if (cause instanceof DirectoryReplicaHost.ClosedException || !storages.fail(id)) {
+        if (cause instanceof DirectoryStorageThread.ClosedException || !storages.fail(id)) {
             return;
         }
         Host host = hosts.get(id);

@@ -215,7 +215,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
 
     private void writeFailed(LogDirectoryRegistry.Host host, Throwable failure) {
         if (failure instanceof IOException failed
-                && (failed instanceof DirectoryReplicaHost.ClosedException
+                && (failed instanceof DirectoryStorageThread.ClosedException
                         || DiskFault.of(failed) == DiskFault.DIRECTORY)) {
             hosts.fail(host.id(), "the copy of the metadata", failed);
         } else {

@@ -38,7 +38,7 @@ public final class MissingLogWatch {
             if (awaited.removeIf(log -> !mayReturn(log, host.id(), image))) {
                 Set<InventoryEntry> left = Set.copyOf(awaited);
                 hosts.onOne(host, storage -> storage.directory().forgetMissingLogs(log -> !left.contains(log)))
-                        .thenRun(host.replicas()::deleteFormerJournalsSoon);
+                        .thenRun(host.replicas().recovery()::deleteFormerJournalsSoon);
             }
         }
     }

@@ -167,7 +167,7 @@ final class ReplicaDirectoryMove {
                     boolean isTruncated = point.recoveryPoint().truncations()
                             != before.recoveryPoint().truncations();
                     return FileIoTask.execute(context.thread(), () -> copy.finish(isTruncated))
-                            .thenCompose(copied -> move.to().replicas().recordCopy(move.id(), move.name(), point));
+                            .thenCompose(copied -> move.to().replicas().copies().add(move.id(), move.name(), point));
                 });
         FileIoTask.then(
                 complete,
@@ -218,7 +218,7 @@ final class ReplicaDirectoryMove {
      * needs.
      */
     private void rollBack(MetadataCommandReply reason) {
-        move.to().replicas().dropCopies(move.id()::equals);
+        move.to().replicas().copies().drop(move.id()::equals);
         assign(move.from(), reply -> {
             context.replicas().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
             cancel(reason);

@@ -121,12 +121,13 @@ final class SetAsideLogKeeper {
         }
         return SetAsideLogPolicy.keepsRemoved(controller.image(), location.id())
                 ? setAside(host, name, location, LogFolder.State.REMOVED)
-                : host.replicas().delete(name, location.id().topic());
+                : host.replicas().inactiveLogs().delete(name, location.id().topic());
     }
 
     /** Frees the name of a closed log, and keeps its files for this reason. */
     CompletableFuture<Void> setAside(Host host, TopicPartition name, ReplicaLocation location, LogFolder.State reason) {
         return host.replicas()
+                .inactiveLogs()
                 .takeOutOfUse(name, location.id(), () -> rename(host, LogFolder.inUse(name), location.id(), reason));
     }
 
@@ -144,7 +145,8 @@ final class SetAsideLogKeeper {
         isAdmitted = true;
         for (Host host : SetAsideLogPolicy.keepsUnclaimed(controller.image()) ? hosts.usable() : List.<Host>of()) {
             host.replicas()
-                    .forEachCopy(
+                    .copies()
+                    .forEach(
                             id -> !assigned.contains(id),
                             copy -> rename(host, copy.folder(), copy.id().orElseThrow(), LogFolder.State.UNCLAIMED));
         }
@@ -288,7 +290,8 @@ final class SetAsideLogKeeper {
 
     private void review(Place place, PartitionImage partition) {
         Progress progress = logs.get(place);
-        boolean needsRoom = place.host().replicas().isRefillStalled(place.log().id());
+        boolean needsRoom =
+                place.host().replicas().freeSpace().isRefillStalled(place.log().id());
         Refill refill = needsRoom || place.log().folder().state() == LogFolder.State.REMOVED
                 ? Refill.NOT_AWAITED
                 : Refill.AWAITED;
@@ -350,7 +353,8 @@ final class SetAsideLogKeeper {
     private CompletableFuture<Boolean> change(Host host, FileIoTask.Step step) {
         CompletableFuture<Boolean> isDone = new CompletableFuture<>();
         FileIoTask.then(host.replicas().write(step), loop, nothing -> isDone.complete(true), failed -> {
-            if (failed instanceof DirectoryReplicaHost.ClosedException || DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            if (failed instanceof DirectoryStorageThread.ClosedException
+                    || DiskFault.of(failed) == DiskFault.DIRECTORY) {
                 hosts.fail(host.id(), "a log that is set aside", failed);
             } else {
                 LOG.warn(

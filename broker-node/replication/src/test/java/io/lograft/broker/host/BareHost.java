@@ -52,6 +52,6 @@ public final class BareHost {
 
     /** Stops the replica and deletes its log, for the same kind of test. */
     public static CompletableFuture<?> beginDelete(DirectoryReplicaHost host, PartitionId id, TopicPartition name) {
-        return host.stop(id).thenCompose(stopped -> host.delete(name, id.topic()));
+        return host.stop(id).thenCompose(stopped -> host.inactiveLogs().delete(name, id.topic()));
     }
 }

@@ -251,7 +251,7 @@ final class HostedReplicasTest {
 
     @Test
     void aDroppedCopyIsNotMissing() throws IOException {
-        recordCopyIn(broker.second).dropCopies(OLD.id()::equals);
+        recordCopyIn(broker.second).copies().drop(OLD.id()::equals);
         broker.pass(0);
         broker.start();
         assertThat(broker.replicas.recovered().resultNow().get(broker.second.id).missing())
@@ -260,7 +260,7 @@ final class HostedReplicasTest {
 
     private DirectoryReplicaHost recordCopyIn(HostFixture.TestDisk disk) {
         DirectoryReplicaHost host = broker.hosts.find(disk.id).orElseThrow().replicas();
-        host.recordCopy(OLD.id(), OLD.name(), new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 1));
+        host.copies().add(OLD.id(), OLD.name(), new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 1));
         broker.pass(0);
         return host;
     }
