@@ -94,7 +94,8 @@ public final class DirectoryMoveScheduler implements AutoCloseable {
                             + ", so there is no partition " + name.partition());
         }
         Optional<LogDirectoryRegistry.Host> from = context.replicas()
-                .lifecycle(name)
+                .lifecycles()
+                .find(name)
                 .flatMap(ReplicaLifecycle::location)
                 .flatMap(location -> hosts.find(location.directory()));
         Optional<LogDirectoryRegistry.Host> to = hosts.usable().stream()

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * LogDirectoryRepairer} with its own thread, and a {@link LogDirectoryScrubber} and a {@link VerifyReplicaHandler} that share
  * another. Thread-safe.
  */
-public final class RepairService implements HostedReplicas.Repairs {
+public final class RepairService implements DamagedRangeHandler {
     /** The parts of the broker that repairs use. The loop only keeps their timers. */
     public record Context(
             LogDirectoryControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts, PeerCalls peers) {}

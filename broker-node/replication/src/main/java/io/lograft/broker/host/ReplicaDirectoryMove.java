@@ -115,7 +115,8 @@ final class ReplicaDirectoryMove {
         return !runtime.isStopped()
                 && !runtime.hasFailed()
                 && context.replicas()
-                        .lifecycle(move.name())
+                        .lifecycles()
+                        .find(move.name())
                         .filter(life -> life.state() == ReplicaLifecycle.State.RUNNING)
                         .flatMap(ReplicaLifecycle::location)
                         .equals(Optional.of(
@@ -159,7 +160,7 @@ final class ReplicaDirectoryMove {
             cancel(notRunning());
             return;
         }
-        context.replicas().on(move.name(), new ReplicaLifecycleEvent.MoveBegan());
+        context.replicas().lifecycles().on(move.name(), new ReplicaLifecycleEvent.MoveBegan());
         CompletableFuture<Void> complete = move.from()
                 .replicas()
                 .release(runtime)
@@ -206,7 +207,7 @@ final class ReplicaDirectoryMove {
                     move.name(),
                     move.from().storage(),
                     move.to().storage());
-            context.replicas().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
+            context.replicas().lifecycles().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
             ended.accept(MetadataCommandReply.OK);
         } else {
             rollBack(reply.isOk() ? notRunning() : reply);
@@ -220,7 +221,7 @@ final class ReplicaDirectoryMove {
     private void rollBack(MetadataCommandReply reason) {
         move.to().replicas().copies().drop(move.id()::equals);
         assign(move.from(), reply -> {
-            context.replicas().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
+            context.replicas().lifecycles().on(move.name(), new ReplicaLifecycleEvent.MoveEnded());
             cancel(reason);
         });
     }

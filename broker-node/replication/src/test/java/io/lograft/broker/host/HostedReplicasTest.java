@@ -143,10 +143,10 @@ final class HostedReplicasTest {
 
     @Test
     void damageThatAMoveFindsCountsWhenTheReplicaStays() {
-        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
+        broker.replicas.lifecycles().on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
         broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
         damage(true);
-        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveEnded());
+        broker.replicas.lifecycles().on(OLD.name(), new ReplicaLifecycleEvent.MoveEnded());
         broker.pass(0);
         assertThat(broker.requests).containsExactly("orders-0 has stopped here");
     }
@@ -843,7 +843,7 @@ final class HostedReplicasTest {
         broker.remove(OLD);
 
         assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
-        assertThat(broker.replicas.lifecycle(OLD.name())).isEmpty();
+        assertThat(broker.replicas.lifecycles().find(OLD.name())).isEmpty();
     }
 
     @ParameterizedTest
@@ -936,7 +936,7 @@ final class HostedReplicasTest {
         broker.releaseThreads();
         assertThat(broker.registry.find(OTHER.id())).isEmpty();
         assertThat(files.exists("other-0")).isFalse();
-        assertThat(broker.replicas.lifecycle(OTHER.name())).isEmpty();
+        assertThat(broker.replicas.lifecycles().find(OTHER.name())).isEmpty();
     }
 
     @ParameterizedTest
@@ -1043,7 +1043,7 @@ final class HostedReplicasTest {
         broker.held.add("purge");
         broker.remove(OLD);
         broker.start();
-        assertThat(broker.replicas.lifecycle(OLD.name())).isEmpty();
+        assertThat(broker.replicas.lifecycles().find(OLD.name())).isEmpty();
         broker.releaseThreads();
         assertThat(awaitsPurge(OLD)).isFalse();
     }
@@ -1114,7 +1114,11 @@ final class HostedReplicasTest {
             broker.pass(0);
 
             assertThat(deleted.isStopped()).isFalse();
-            assertThat(broker.replicas.lifecycle(NEW.name()).orElseThrow().state())
+            assertThat(broker.replicas
+                            .lifecycles()
+                            .find(NEW.name())
+                            .orElseThrow()
+                            .state())
                     .isEqualTo(ReplicaLifecycle.State.RUNNING);
             assertThat(moves.list()).singleElement().asString().contains("does not run here now");
         }
@@ -1268,7 +1272,7 @@ final class HostedReplicasTest {
     @Test
     void aStopIsCleanOnlyOnceTheLogThatAMoveReleasesIsClosed() {
         broker.held.add("partition-0");
-        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
+        broker.replicas.lifecycles().on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
         broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
         assertThat(broker.stop()).isNotDone();
         broker.remove(OLD);
@@ -1329,7 +1333,9 @@ final class HostedReplicasTest {
     }
 
     private void damage(boolean canBeSpared) {
-        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.Damaged(OLD.id(), "bits flipped", true, canBeSpared));
+        broker.replicas
+                .lifecycles()
+                .on(OLD.name(), new ReplicaLifecycleEvent.Damaged(OLD.id(), "bits flipped", true, canBeSpared));
         broker.pass(0);
     }
 
