@@ -2,12 +2,9 @@ package io.lograft.client;
 
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.group.TopicSubscription;
-import io.lograft.client.transport.ApplicationThreads;
-import io.lograft.client.transport.ClientTracer;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
-import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
@@ -20,10 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -50,12 +45,6 @@ import java.util.regex.Pattern;
  * created the consumer closes it too.
  */
 public final class Consumer implements AutoCloseable {
-    private static final long CLOSE_WAIT_NS = 1_000_000_000;
-    private static final long OTHER_CLOSE_WAIT_MS = 30_000;
-    /** A longer timeout of a poll would overflow in nanoseconds. */
-    private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
-
-    private final Session session;
     private final long requestTimeoutMs;
     private final Isolation isolation;
     private final ConsumerRuntime runtime;
@@ -64,36 +53,16 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerWarnings warnings;
     /** Null without a group. */
     private final ConsumerRebalanceHandler group;
-    /** Empty without a group. */
-    private final String groupName;
 
     private final AssignedPartitions assigned;
     private final ConsumerManualAssignment manual;
     private final ConsumerLastPoll lastPoll;
-
-    private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
-
-    /** The thread that is closing the consumer; others may not enter any more. */
-    private final AtomicReference<Thread> closer = new AtomicReference<>();
-    /** Set when the closer has entered, and begins to commit and to leave the group. */
-    private volatile boolean isLeaving;
-
-    private volatile boolean isClosed;
-    /** Set when a close begins. The last poll may still be handled and committed, but no other one follows. */
-    private volatile boolean isStopping;
-    /** Null until {@link #process} or {@link #processBatches} is called. */
-    private volatile ConsumerProcessLoop processing;
-    /** Whether the last poll has ended because its thread was interrupted. */
-    private boolean wasInterrupted;
-
-    /**
-     * The lag of all partitions after the last poll, for the thread that reads metrics; kept only while there are
-     * observers.
-     */
-    private volatile long observedLag;
+    private final ConsumerTelemetry telemetry;
+    private final ConsumerLifecycle lifecycle;
+    private final ConsumerPollHandler polls;
+    private final ConsumerCommitter committer;
 
     Consumer(Session session, String groupId, ConsumerOptions options, Duration requestTimeout, ReadMemory memory) {
-        this.session = session;
         this.isolation = options.isolation();
         this.requestTimeoutMs = requestTimeout.toMillis();
         LogStartOrEnd reset = switch (options.offsetReset()) {
@@ -120,10 +89,13 @@ public final class Consumer implements AutoCloseable {
         if (group != null) {
             group.reportCreditBy(memory::isOutOfCredit);
         }
-        this.groupName = groupId == null ? "" : groupId;
         this.manual = new ConsumerManualAssignment(session, offsetQueries, assigned, group);
         this.feed = new ConsumerPoller(
                 runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory), warnings);
+        this.telemetry = new ConsumerTelemetry(session, assigned, groupId == null ? "" : groupId);
+        this.lifecycle = new ConsumerLifecycle(session, runtime, feed, group, lastPoll, warnings);
+        this.polls = new ConsumerPollHandler(feed, group, assigned, manual, lastPoll, warnings, telemetry, lifecycle);
+        this.committer = new ConsumerCommitter(session, this::group, lastPoll, lifecycle, requestTimeoutMs);
         runtime.onNewTopic(feed::signalStep);
     }
 
@@ -168,7 +140,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     private Consumer subscribe(TopicSubscription subscription, RebalanceListener listener) {
-        enter();
+        lifecycle.enter();
         try {
             if (!group().isSubscribed() && !assigned.byName().isEmpty()) {
                 throw new IllegalStateException("partitions were assigned; unsubscribe first");
@@ -176,7 +148,7 @@ public final class Consumer implements AutoCloseable {
             group.subscribe(subscription, listener);
             return this;
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -185,7 +157,7 @@ public final class Consumer implements AutoCloseable {
      * {@link RebalanceListener#onRevoked}.
      */
     public void unsubscribe() {
-        enter();
+        lifecycle.enter();
         try {
             if (group != null) {
                 long assumedCount = lastPoll.beforeLeaving();
@@ -197,7 +169,7 @@ public final class Consumer implements AutoCloseable {
         } finally {
             assigned.names().forEach(assigned::end);
             manual.clear();
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -216,14 +188,14 @@ public final class Consumer implements AutoCloseable {
      * subscribed.
      */
     public void assign(Collection<TopicPartition> partitions) {
-        enter();
+        lifecycle.enter();
         try {
             if (group != null && group.isSubscribed()) {
                 throw new IllegalStateException("the group assigns partitions; unsubscribe first");
             }
             manual.assign(partitions);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -267,12 +239,12 @@ public final class Consumer implements AutoCloseable {
      * it. If the partition has lost that record, the consumer detects the truncation as it does for a committed offset.
      */
     public void seek(TopicPartition partition, OffsetAndMetadata position) {
-        enter();
+        lifecycle.enter();
         try {
             assigned.of(partition).resumeAt(position.offset(), Math.max(-1, position.leaderEpoch()));
             lastPoll.sought(partition);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -287,7 +259,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     private void seekAll(TopicPartition[] partitions, LogStartOrEnd end) {
-        enter();
+        lifecycle.enter();
         try {
             for (TopicPartition partition :
                     partitions.length == 0 ? assigned.byName().keySet() : List.of(partitions)) {
@@ -295,7 +267,7 @@ public final class Consumer implements AutoCloseable {
                 lastPoll.sought(partition);
             }
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -305,7 +277,7 @@ public final class Consumer implements AutoCloseable {
      * position.
      */
     public long position(TopicPartition partition) {
-        enter();
+        lifecycle.enter();
         try {
             ConsumerPartitionState read = assigned.of(partition);
             if (read.position() == ConsumerPartitionState.UNKNOWN) {
@@ -316,27 +288,27 @@ public final class Consumer implements AutoCloseable {
             }
             return read.position();
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
     /** Fetches no more from these partitions until {@link #resume}; the positions stay. */
     public void pause(Collection<TopicPartition> partitions) {
-        enter();
+        lifecycle.enter();
         try {
             partitions.forEach(partition -> assigned.of(partition).pause());
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
     /** Resumes fetching from paused partitions. */
     public void resume(Collection<TopicPartition> partitions) {
-        enter();
+        lifecycle.enter();
         try {
             partitions.forEach(partition -> assigned.of(partition).resume());
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -370,17 +342,11 @@ public final class Consumer implements AutoCloseable {
     }
 
     private void run(ConsumerProcessLoop loop) {
-        enter();
+        lifecycle.enter();
         try {
-            if (processing != null) {
-                throw new IllegalStateException("the consumer processes records already");
-            }
-            processing = loop;
-            if (group != null) {
-                group.commitAfter(loop::beforeCommit);
-            }
+            lifecycle.beginProcessing(loop);
         } finally {
-            leave();
+            lifecycle.leave();
         }
         loop.run();
     }
@@ -414,49 +380,11 @@ public final class Consumer implements AutoCloseable {
     }
 
     List<ConsumerRecord> poll(Duration timeout, int recordsMax) {
-        enter();
+        lifecycle.enter();
         try {
-            if (group == null) {
-                return fetch(timeout, recordsMax);
-            }
-            lastPoll.beforePoll();
-            if (isStopping) {
-                throw new IllegalStateException("the consumer is closed");
-            }
-            int recordCount = 0;
-            try {
-                List<ConsumerRecord> records = fetch(timeout, Math.min(recordsMax, group.pollStarted()));
-                recordCount = records.size();
-                return lastPoll.track(records, record -> record);
-            } finally {
-                group.pollEnded(recordCount);
-            }
+            return polls.poll(timeout, recordsMax);
         } finally {
-            leave();
-        }
-    }
-
-    private List<ConsumerRecord> fetch(Duration timeout, int recordsMax) {
-        boolean isRepeated = wasInterrupted;
-        wasInterrupted = false;
-        try {
-            long startNs = System.nanoTime();
-            long timeoutNs =
-                    timeout.isNegative() ? 0 : (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
-            List<ConsumerRecord> records = feed.poll(startNs + timeoutNs, recordsMax, this::serve);
-            observePoll(records.size(), feed.takeReadBytes(), startNs);
-            return records;
-        } catch (LograftException e) {
-            session.observers().notifyEach(observer -> observer.pollFailed(groupName, e.code()));
-            throw e;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            if (isRepeated) {
-                // A loop that ignores the flag would never wait again.
-                throw new CancellationException("the consumer's thread is interrupted");
-            }
-            wasInterrupted = true;
-            return List.of();
+            lifecycle.leave();
         }
     }
 
@@ -468,58 +396,25 @@ public final class Consumer implements AutoCloseable {
      * @param items the converted records in their order, without those that the wrapper has sought back to
      */
     public <T> List<T> replaceLastPoll(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
-        enter();
+        lifecycle.enter();
         try {
             lastPoll.beforePoll();
             return group == null ? items : lastPoll.track(items, recordOf);
         } finally {
-            leave();
+            lifecycle.leave();
         }
-    }
-
-    private void observePoll(int recordCount, long sizeBytes, long startNs) {
-        if (session.observers().isEmpty()) {
-            return;
-        }
-        long durationNs = System.nanoTime() - startNs;
-        // When records are polled one by one, the lag is summed only once for each chunk.
-        if (recordCount != 1 || sizeBytes > 0 || observedLag <= 1) {
-            observedLag = assigned.byName().values().stream()
-                    .mapToLong(partition -> partition.lag().orElse(0))
-                    .sum();
-        } else {
-            long before = observedLag;
-            observedLag = before - 1;
-        }
-        session.observers().notifyEach(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
     }
 
     OffsetGaps gaps(TopicPartition partition) {
         return runtime.gaps(partition);
     }
 
-    String groupName() {
-        return groupName;
+    ConsumerTelemetry telemetry() {
+        return telemetry;
     }
 
-    /** Starts the span of a record's handler, or returns null if the connection is not traced. */
-    ClientTracer.ProcessSpan startProcessSpan(ConsumerRecord record) {
-        ClientTracer tracer = session.tracer();
-        return tracer == null ? null : tracer.startProcess(record.received(groupName));
-    }
-
-    /** Starts the span of a list's handler, or returns null if the connection is not traced. */
-    ClientTracer.ProcessSpan startBatchSpan(List<ConsumerRecord> records) {
-        ClientTracer tracer = session.tracer();
-        return tracer == null
-                ? null
-                : tracer.startProcessBatch(records.stream()
-                        .map(record -> record.received(groupName))
-                        .toList());
-    }
-
-    long observedLag() {
-        return observedLag;
+    ConsumerLifecycle lifecycle() {
+        return lifecycle;
     }
 
     /**
@@ -539,16 +434,6 @@ public final class Consumer implements AutoCloseable {
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
         return new ConsumerFlowPublisher(this);
-    }
-
-    private void serve() {
-        if (group != null) {
-            group.onPoll();
-        }
-        assigned.followTopics();
-        manual.beginAdded();
-        warnings.check(assigned.byName().keySet(), group);
-        assigned.requirePositions();
     }
 
     /**
@@ -584,45 +469,26 @@ public final class Consumer implements AutoCloseable {
      * on failure.
      */
     public void commit() {
-        commit(confirmedPositions());
-    }
-
-    private Map<TopicPartition, OffsetAndMetadata> confirmedPositions() {
-        Map<TopicPartition, OffsetAndMetadata> positions = positionsToCommit();
-        if (processing != null) {
-            positions.putAll(lastPoll.positionsBefore(processing.runningList()));
-        }
-        return positions;
+        commit(committer.confirmedPositions());
     }
 
     Map<TopicPartition, OffsetAndMetadata> positionsToCommit() {
-        if (processing != null && processing.isOnItsThread()) {
-            processing.beforeCommit();
-        }
-        return lastPoll.seenPositions();
+        return committer.positionsToCommit();
     }
 
     /** Commits these offsets, and waits. Each is the offset of the next record to read. */
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        enter();
+        lifecycle.enter();
         try {
-            if (session.isInLoop()) {
-                throw new IllegalStateException("a callback must not wait for the consumer that runs it");
-            }
-            offsets.keySet().forEach(partition -> group().checkKnown(partition));
-            lastPoll.committed(offsets);
-            Failure failure = group().commit(offsets, requestTimeoutMs).join();
-            if (failure != null) {
-                throw new LograftException(failure);
-            }
+            committer.commit(offsets);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
     /** Like {@link #commit()} without waiting. Commits reach the coordinator in the order in which they were made. */
     public CompletableFuture<Void> commitAsync() {
-        return commitAsync(confirmedPositions());
+        return commitAsync(committer.confirmedPositions());
     }
 
     /**
@@ -630,16 +496,11 @@ public final class Consumer implements AutoCloseable {
      * on the client's network thread, and must not block.
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        enter();
+        lifecycle.enter();
         try {
-            lastPoll.committed(offsets);
-            return group().commit(offsets, requestTimeoutMs).thenAccept(failure -> {
-                if (failure != null) {
-                    throw new LograftException(failure);
-                }
-            });
+            return committer.commitAsync(offsets);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -648,12 +509,12 @@ public final class Consumer implements AutoCloseable {
      * transactions that have offsets pending in these partitions.
      */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
-        enter();
+        lifecycle.enter();
         try {
             partitions.forEach(partition -> group().checkKnown(partition));
             return group().committed(partitions);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -662,11 +523,11 @@ public final class Consumer implements AutoCloseable {
      * records. Empty while either offset is unknown.
      */
     public OptionalLong lag(TopicPartition partition) {
-        enter();
+        lifecycle.enter();
         try {
             return assigned.of(partition).lag();
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -693,11 +554,11 @@ public final class Consumer implements AutoCloseable {
      * IllegalStateException if auto-commit is on.
      */
     public GroupGeneration groupGeneration(Collection<TopicPartition> partitions) {
-        enter();
+        lifecycle.enter();
         try {
             return group().generation(partitions);
         } finally {
-            leave();
+            lifecycle.leave();
         }
     }
 
@@ -734,15 +595,6 @@ public final class Consumer implements AutoCloseable {
         return runtime.highWatermark(partition);
     }
 
-    boolean isClosed() {
-        return isClosed;
-    }
-
-    /** Returns true if the consumer is closed or closing. */
-    boolean isEnding() {
-        return isClosed || isStopping || closer.get() != null;
-    }
-
     /**
      * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
      * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
@@ -752,67 +604,6 @@ public final class Consumer implements AutoCloseable {
      */
     @Override
     public void close() {
-        stopProcessing();
-        if (processing == null || !(processing.isOnItsThread() || session.isInLoop())) {
-            closeNow();
-        }
-    }
-
-    /** Lets the application finish the records that it is handling, and gives it no more. */
-    void stopProcessing() {
-        if (isClosed) {
-            return;
-        }
-        if (processing != null) {
-            processing.stop(!session.isInLoop());
-        } else if (group != null && group.commitsAutomatically() && !session.isInLoop()) {
-            isStopping = true;
-            wakeup();
-            if (!lastPoll.awaitHandling()) {
-                warnings.stillHandling();
-            }
-        }
-    }
-
-    void closeNow() {
-        if (isClosed) {
-            return;
-        }
-        closer.compareAndSet(null, Thread.currentThread());
-        boolean isIn = guard.enterWithin(CLOSE_WAIT_NS, this::wakeup);
-        if (isIn) {
-            closer.set(Thread.currentThread());
-            isLeaving = true;
-        } else if (isLeaving && !session.isInLoop()) {
-            // Going on would cut off the other thread's commit and its rebalance listener.
-            ApplicationThreads.await(() -> isClosed || ApplicationThreads.isExiting(closer.get()), OTHER_CLOSE_WAIT_MS);
-        }
-        try {
-            if (group != null && !isClosed) {
-                long assumedCount = isIn ? lastPoll.beforeLeaving() : 0;
-                // The network thread cannot wait for the sends of a handler, so it commits none of its records.
-                group.close(isIn && (processing == null || !session.isInLoop()));
-                warnings.committedUnconfirmed(group, assumedCount);
-            }
-        } finally {
-            isClosed = true;
-            runtime.close();
-            feed.wakeUp(); // Where a listener closes it, inside a poll.
-            if (isIn) {
-                guard.leave();
-            }
-        }
-    }
-
-    private void enter() {
-        Thread closing = closer.get();
-        if (isClosed || (closing != null && closing != Thread.currentThread())) {
-            throw new IllegalStateException("the consumer is closed");
-        }
-        guard.enter();
-    }
-
-    private void leave() {
-        guard.leave();
+        lifecycle.close();
     }
 }

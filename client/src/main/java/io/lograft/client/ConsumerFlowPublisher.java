@@ -89,7 +89,7 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
                 if (isCancelled()) {
                     return;
                 }
-                if (e instanceof IllegalStateException && consumer.isEnding()) {
+                if (e instanceof IllegalStateException && consumer.lifecycle().isEnding()) {
                     subscriber.onComplete();
                 } else {
                     subscriber.onError(e);

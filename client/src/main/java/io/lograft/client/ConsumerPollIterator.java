@@ -26,14 +26,14 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
     public boolean hasNext() {
         while (!polled.hasNext()) {
             lastPoll.confirm();
-            if (consumer.isEnding() || Thread.currentThread().isInterrupted()) {
+            if (consumer.lifecycle().isEnding() || Thread.currentThread().isInterrupted()) {
                 return false;
             }
             try {
                 lastPoll = PolledRecords.of(consumer.poll(POLL, 1));
                 polled = lastPoll.iterator();
             } catch (IllegalStateException e) {
-                if (!consumer.isEnding()) {
+                if (!consumer.lifecycle().isEnding()) {
                     throw e;
                 }
             }

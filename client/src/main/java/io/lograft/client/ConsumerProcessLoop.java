@@ -77,7 +77,7 @@ final class ConsumerProcessLoop {
                 1,
                 false,
                 records -> handler.handle(records.get(0)),
-                records -> consumer.startProcessSpan(records.get(0)));
+                records -> consumer.telemetry().startProcessSpan(records.get(0)));
     }
 
     static ConsumerProcessLoop ofBatches(
@@ -92,12 +92,12 @@ final class ConsumerProcessLoop {
                 recordsMax,
                 true,
                 records -> handler.handle(new ArrayList<>(records)),
-                consumer::startBatchSpan);
+                consumer.telemetry()::startBatchSpan);
     }
 
     /** Handles records until it is stopped or fails, and closes the consumer. */
     void run() {
-        AutoCloseable closing = consumer::closeNow;
+        AutoCloseable closing = consumer.lifecycle()::closeNow;
         try (closing) {
             while (!isEnding()) {
                 PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, recordsMax));

@@ -153,7 +153,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
         long limitNs = producer.transactionTimeout().toNanos() / 4;
         int count = 0;
         for (ConsumerRecord record : records) {
-            ClientTracer.ProcessSpan span = consumer.startProcessSpan(record);
+            ClientTracer.ProcessSpan span = consumer.telemetry().startProcessSpan(record);
             if (span == null) {
                 send(function.apply(record));
             } else {

@@ -294,7 +294,7 @@ public final class Lograft implements AutoCloseable {
 
     private Consumer newConsumer(String group, ConsumerOptions consumerOptions, ReadMemory memory) {
         checkNotClosing();
-        consumers.removeIf(Consumer::isClosed);
+        consumers.removeIf(consumer -> consumer.lifecycle().isClosed());
         Consumer consumer = new Consumer(session, group, consumerOptions, options.requestTimeout(), memory);
         consumers.add(consumer);
         return consumer;
@@ -336,12 +336,12 @@ public final class Lograft implements AutoCloseable {
             // Handlers that are still running may need the producers.
             workers.forEach(QueueConsumer::close);
             stages.forEach(ExactlyOnceStage::close);
-            consumers.forEach(Consumer::stopProcessing);
+            consumers.forEach(consumer -> consumer.lifecycle().stopProcessing());
             isClosed = true;
             transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);
             namedProducers.forEach(NamedProducer::close);
-            consumers.forEach(Consumer::closeNow);
+            consumers.forEach(consumer -> consumer.lifecycle().closeNow());
             session.close();
         }
     }
@@ -366,8 +366,10 @@ public final class Lograft implements AutoCloseable {
     /** The lag of the open consumers of a group, each as of its last poll. */
     long lagRecords(String group) {
         return consumers.stream()
-                .filter(consumer -> !consumer.isClosed() && consumer.groupName().equals(group))
-                .mapToLong(Consumer::observedLag)
+                .filter(consumer -> !consumer.lifecycle().isClosed())
+                .map(Consumer::telemetry)
+                .filter(telemetry -> telemetry.groupName().equals(group))
+                .mapToLong(ConsumerTelemetry::observedLag)
                 .sum();
     }
 

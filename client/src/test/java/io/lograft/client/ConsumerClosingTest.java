@@ -122,7 +122,7 @@ class ConsumerClosingTest {
         copyOfFirstPoll();
         Thread closer = new Thread(cluster::close);
         closer.start();
-        while (!consumer.isEnding()) {
+        while (!consumer.lifecycle().isEnding()) {
             Thread.onSpinWait();
         }
 
