@@ -4,6 +4,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -28,6 +29,15 @@ public abstract class ConnectedCommand implements Callable<Integer> {
     /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */
     protected abstract CliCommandResult run(CliContext context, Lograft cluster)
             throws InterruptedException, IOException;
+
+    /** Parses the value of an option. An IllegalArgumentException of the parser means an invalid command line. */
+    protected final <T> T parsed(String option, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw wrongUsage(option + " " + e.getMessage());
+        }
+    }
 
     /** Creates the exception for an invalid command line. */
     protected final ParameterException wrongUsage(String message) {

@@ -6,6 +6,7 @@ import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.ConfirmationOptions;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
@@ -30,7 +31,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
@@ -72,11 +72,8 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     @ArgGroup(multiplicity = "1")
     private Target target;
 
-    @Option(names = "--execute", description = "Do not ask for confirmation.")
-    private boolean isExecute;
-
-    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
-    private boolean isDryRun;
+    @Mixin
+    private ConfirmationOptions confirmation;
 
     /** The options that select the target offset. Exactly one is required. */
     static final class Target {
@@ -133,8 +130,8 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         String id = group.id();
         Plan plan = plan(cluster, id);
-        boolean isToChange = !isDryRun && !plan.moves().isEmpty();
-        boolean isAsking = isToChange && !isExecute && Terminal.isInteractive();
+        boolean isToChange = !confirmation.isDryRun() && !plan.moves().isEmpty();
+        boolean isAsking = isToChange && confirmation.needsConfirmation();
         if (isAsking) {
             checkUnused(cluster, id);
             PrintStream shown = context.messageStream();
@@ -239,14 +236,6 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         }
     }
 
-    private <T> T parsed(String option, String text, Function<String, T> parser) {
-        try {
-            return parser.apply(text);
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage(option + " " + e.getMessage());
-        }
-    }
-
     // ---- partition selection
 
     private SortedSet<TopicPartition> partitions(Lograft cluster, String id) {
@@ -343,7 +332,7 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     private GroupJson.Reset json(String id, Plan plan, boolean isChanged, Optional<String> undo) {
         return new GroupJson.Reset(
                 id,
-                isDryRun,
+                confirmation.isDryRun(),
                 plan.moves().stream().map(GroupJson.Moved::of).toList(),
                 isChanged,
                 List.copyOf(plan.leftAlone()),

@@ -3,6 +3,7 @@ package io.lograft.cli.queue;
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.ConfirmationOptions;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.TimestampParser;
@@ -20,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -47,11 +48,8 @@ final class ResetQueueCommand extends QueueSubcommand {
     @ArgGroup(multiplicity = "1")
     private Target target;
 
-    @Option(names = "--execute", description = "Do not ask for confirmation.")
-    private boolean isExecute;
-
-    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
-    private boolean isDryRun;
+    @Mixin
+    private ConfirmationOptions confirmation;
 
     /** The options that select the target offset. Exactly one is required. */
     static final class Target {
@@ -90,13 +88,13 @@ final class ResetQueueCommand extends QueueSubcommand {
                 target.offsets != null ? planOffsets(queues) : queues.planReset(queue, offsetTarget(), topics));
         QueueDescription before = queues.describe(queue);
         List<Moved> moves = moves(before, plan);
-        boolean isWanted = !isDryRun && !plan.isEmpty();
-        boolean isAsking = isWanted && !isExecute && Terminal.isInteractive();
+        boolean isWanted = !confirmation.isDryRun() && !plan.isEmpty();
+        boolean isAsking = isWanted && confirmation.needsConfirmation();
         boolean isChanged = isWanted && (!isAsking || isConfirmed(context, before, moves));
         if (isChanged) {
             queues.reset(queue, plan);
         }
-        return CliCommandResult.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
+        return CliCommandResult.of(new Reset(queue, confirmation.isDryRun(), moves, isChanged), out -> {
             if (!isAsking) {
                 out.print(table(moves));
             }
@@ -136,14 +134,6 @@ final class ResetQueueCommand extends QueueSubcommand {
             return Math.min(Math.max(offset, starts.get(partition)), ends.get(partition));
         });
         return plan;
-    }
-
-    private <T> T parsed(String option, String text, Function<String, T> parser) {
-        try {
-            return parser.apply(text);
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage(option + " " + e.getMessage());
-        }
     }
 
     /** Shows the plan and prompts for confirmation. A queue with workers is rejected before the prompt. */

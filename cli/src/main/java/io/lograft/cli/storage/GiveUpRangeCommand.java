@@ -2,6 +2,7 @@ package io.lograft.cli.storage;
 
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.ConfirmationOptions;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
 import io.lograft.client.Lograft;
@@ -16,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -47,11 +49,8 @@ final class GiveUpRangeCommand extends ConnectedCommand {
                     + " or deleted keys may return.")
     private boolean isForced;
 
-    @Option(names = "--execute", description = "Do not ask for confirmation.")
-    private boolean isExecute;
-
-    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
-    private boolean isDryRun;
+    @Mixin
+    private ConfirmationOptions confirmation;
 
     record Offsets(long first, long last) {}
 
@@ -82,10 +81,10 @@ final class GiveUpRangeCommand extends ConnectedCommand {
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
-        if (isDryRun || (!isExecute && Terminal.isInteractive())) {
+        if (confirmation.isDryRun() || confirmation.needsConfirmation()) {
             GiveUpResult plan = giveUp(cluster, GiveUpMode.DRY_RUN);
             String preview = (plan.usedCopies().isEmpty() ? "would give up " : "would fill ") + describe(plan);
-            if (isDryRun) {
+            if (confirmation.isDryRun()) {
                 return CliCommandResult.of(json(plan, false), out -> {
                     preview.lines().forEach(out::println);
                     out.println("nothing was changed");
@@ -136,7 +135,7 @@ final class GiveUpRangeCommand extends ConnectedCommand {
                 number,
                 offsets.first(),
                 offsets.last(),
-                isDryRun,
+                confirmation.isDryRun(),
                 isChanged,
                 result.doubtfulSources(),
                 result.abortedTransactionOffsets(),
