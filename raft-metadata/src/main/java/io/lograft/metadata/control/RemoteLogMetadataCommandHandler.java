@@ -146,9 +146,9 @@ final class RemoteLogMetadataCommandHandler {
      * decide old log entries as it did. {@link TopicSettingConflictFinder} checks the value that applies.
      */
     static Optional<MetadataCommandReply> checkCompaction(ClusterImage image, TopicImage before, TopicImage after) {
-        boolean hasTier = image.remote().logs(before.id()).stream()
+        boolean readsFromRemoteStorage = image.remote().logs(before.id()).stream()
                 .anyMatch(log -> log.extent().isTier());
-        return hasTier && compacts(after) && !compacts(before)
+        return readsFromRemoteStorage && compacts(after) && !compacts(before)
                 ? Optional.of(TopicSettingConflictFinder.refusalToCompact(before.name()))
                 : Optional.empty();
     }

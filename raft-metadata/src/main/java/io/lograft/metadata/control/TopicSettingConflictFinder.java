@@ -85,8 +85,8 @@ public record TopicSettingConflictFinder(Function<Setting<?>, Optional<String>> 
 
     private Optional<MetadataCommandReply> refusal(
             ClusterImage before, MetadataCommand change, Stream<Topic> affected) {
-        List<Topic> tiered =
-                affected.filter(topic -> hasTier(before, topic.id())).toList();
+        List<Topic> tiered = affected.filter(topic -> readsFromRemoteStorage(before, topic.id()))
+                .toList();
         if (tiered.isEmpty()) {
             return Optional.empty();
         }
@@ -99,7 +99,7 @@ public record TopicSettingConflictFinder(Function<Setting<?>, Optional<String>> 
                 .map(topic -> change instanceof AlterTopic ? refusalToCompact(topic.name()) : refusalOfDefault(topic));
     }
 
-    private static boolean hasTier(ClusterImage image, TopicId topic) {
+    private static boolean readsFromRemoteStorage(ClusterImage image, TopicId topic) {
         return image.remote().logs(topic).stream().anyMatch(log -> log.extent().isTier());
     }
 

@@ -119,7 +119,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
      */
     long expiredBelow(List<RemoteObject> entries) {
         return retainedFrom(
-                entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), log().standingGate());
+                entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), log().immediateHolds());
     }
 
     private List<SegmentRetentionInfo> allAsOne() {

@@ -38,13 +38,13 @@ public record LogSnapshotForUpload(
         RestorePointNeeds restorePoint) {
 
     /** Returns the holds that do not wait for retention to become due. */
-    public DeletionGate standingGate() {
+    public DeletionGate immediateHolds() {
         return cleanup.gate().with(DeletionHold.Reason.UNREAD, restorePoint.unreadFrom(), 0);
     }
 
     /** Returns all holds on retention. A mirror delays the same deletions as a queue, so one hold stands for both. */
     public DeletionGate gate() {
-        return standingGate().with(DeletionHold.Reason.QUEUE, heldFrom, 0);
+        return immediateHolds().with(DeletionHold.Reason.QUEUE, heldFrom, 0);
     }
 
     public long sizeBytes() {

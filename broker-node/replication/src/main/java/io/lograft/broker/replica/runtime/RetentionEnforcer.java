@@ -137,7 +137,7 @@ final class RetentionEnforcer {
     }
 
     /** Returns the holds that do not wait for retention to become due. */
-    private DeletionGate standingGate() {
+    private DeletionGate immediateHolds() {
         return config.gate()
                 .with(
                         Reason.UNREAD,
@@ -150,8 +150,9 @@ final class RetentionEnforcer {
         long wallMs = partition.loop().clock().wallMs();
         startMovedMs = log.firstOffset() > firstOffset ? wallMs : startMovedMs;
         firstOffset = log.firstOffset();
-        DeletionGate gate =
-                standingGate().with(Reason.MIRROR, hold.ownHeldFrom(), 0).with(Reason.QUEUE, hold.awaitedFromNext(), 0);
+        DeletionGate gate = immediateHolds()
+                .with(Reason.MIRROR, hold.ownHeldFrom(), 0)
+                .with(Reason.QUEUE, hold.awaitedFromNext(), 0);
         long uploadWaitMs = Math.max(ageWait.leftMs(nowMs), sizeWait.leftMs(nowMs));
         if (uploadWaitMs > 0) {
             gate = gate.with(Reason.UPLOAD, Math.max(remote.endOffset(), firstOffset), wallMs + uploadWaitMs);
@@ -226,7 +227,7 @@ final class RetentionEnforcer {
     private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
         // Retention by size protects the disk, so it waits only a little for uploads.
         long holdMs = remote.restoreHold().holdMs();
-        DeletionGate gate = standingGate();
+        DeletionGate gate = immediateHolds();
         long old = logStart(log, config.retention(), Math.min(highWatermark, gate.heldFrom(Deletion.BY_AGE)), wallMs);
         long surplus = RetentionPolicy.logStart(
                 log.retained(),
