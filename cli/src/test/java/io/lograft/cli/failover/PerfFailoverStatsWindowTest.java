@@ -54,7 +54,7 @@ class PerfFailoverStatsWindowTest {
     }
 
     @Test
-    void itIsDecidedOnceEveryRecordHasItsOutcome() {
+    void aWindowIsDecidedOnceEveryRecordHasItsOutcome() {
         window.sent();
         window.sent();
         window.sent();

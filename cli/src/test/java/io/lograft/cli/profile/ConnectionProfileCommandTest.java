@@ -122,7 +122,7 @@ class ConnectionProfileCommandTest {
     }
 
     @Test
-    void theEnvironmentSaysWhereTheyAre() {
+    void theEnvironmentSelectsTheDirectoryOfTheProfiles() {
         environment.put("XDG_CONFIG_HOME", home.resolve("other").toString());
         succeeds("profile create a -b localhost:1");
         assertThat(home.resolve("other/lograft/profiles.properties")).exists();

@@ -178,7 +178,7 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void oneRefusalAndNothingBegins() throws IOException {
+    void noReassignmentBeginsIfOnePartitionIsRefused() throws IOException {
         fake.fence(3);
         Path plan = file("{\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[4,2]},"
                 + "{\"topic\":\"orders\",\"partition\":1,\"replicas\":[3]}]}");

@@ -68,7 +68,7 @@ final class AlterTopicSettingsHandlerTest {
     }
 
     @Test
-    void nothingChangesWhereItIsSoAlreadyOrOnlyChecked() {
+    void settingsStayIfTheyHaveTheValueAlreadyOrAreOnlyValidated() {
         long index = world.image().index();
         assertThat(alter("orders", Map.of("retention.ms", "1000"), List.of("retention.bytes"))
                         .isOk())

@@ -96,7 +96,7 @@ final class ElectLeadersCommandHandlerTest {
     }
 
     @Test
-    void aReportOfOneThatIsGoneAgainDoesNotCount() {
+    void anUncleanElectionIgnoresTheReportOfAFencedBroker() {
         world.fence(1, 2, 3);
         world.start(1, lost(0, 900));
         world.start(3, lost(1, 500));

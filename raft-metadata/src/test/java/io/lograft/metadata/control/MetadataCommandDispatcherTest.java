@@ -64,7 +64,7 @@ final class MetadataCommandDispatcherTest {
     }
 
     @Test
-    void theTwoFixedSettingsStandByThemselves() {
+    void minInsyncReplicasAndFlushModeAreStoredAsFieldsOfTheTopic() {
         world.submit(create("orders", 1, 3, Map.of("min.insync.replicas", "3", "flush.mode", "os")));
         TopicImage topic = world.topic("orders").orElseThrow();
         assertThat(topic.minInsyncReplicas()).isEqualTo(3);

@@ -50,7 +50,7 @@ final class ControllerCommandBatcherTest {
     }
 
     @Test
-    void ofTheWishesForOnePartitionTheNewestCounts() {
+    void onlyTheNewestRequestForAPartitionIsSubmitted() {
         batches.add(null, List.of(wish(0, 1)));
         batches.add(null, List.of(wish(1, 1), wish(2, 1), wish(1, 2)));
         batches.add(null, List.of(wish(2, 3)));

@@ -71,7 +71,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void removalsNameWhatIsToGo() {
+    void aRemovalListsTheMatchingOffsetsWithoutDeletingThem() {
         offsets.replay(committed("a", ORDERS, 0, 5, 100), Long.MIN_VALUE);
         offsets.replay(committed("a", RETURNS, 1, 5, 101), Long.MIN_VALUE);
         offsets.replay(committed("b", RETURNS, 0, 5, 100), Long.MIN_VALUE);

@@ -78,7 +78,7 @@ class ClusterAgreedClockTest {
 
     /** A controller of an earlier version tells its own clock only, which may be the wrong one. */
     @Test
-    void oneOtherClockIsComparedButNotGoneBy() {
+    void aSingleOtherClockDecidesTrustButDoesNotSetTheTime() {
         agreement.recordControllerTime(WALL_MS + 10, 0);
         assertThat(agreement.isTrusted()).isTrue();
         agreement.recordControllerTime(WALL_MS + TEN_DAYS_MS, 0);

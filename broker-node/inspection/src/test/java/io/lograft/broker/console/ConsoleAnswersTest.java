@@ -17,7 +17,7 @@ class ConsoleAnswersTest {
             """;
 
     @Test
-    void thePagesKnowTheAnswersAsTheyAre() throws IOException {
+    void theTypeScriptDeclarationsMatchTheResponseTypes() throws IOException {
         TypeScript types = new TypeScript();
         StringBuilder paths = new StringBuilder("/** By path below /api/. */\ninterface Answers {\n");
         new ConsoleApiRoutes()

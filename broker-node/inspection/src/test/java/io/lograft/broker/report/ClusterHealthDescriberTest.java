@@ -76,7 +76,7 @@ class ClusterHealthDescriberTest {
     }
 
     @Test
-    void soIsAClockThatIsWrong() {
+    void aWrongClockIsATrouble() {
         assertThat(troubles(
                         cluster(0, 0, 0, NONE),
                         quorum(

@@ -82,7 +82,7 @@ final class LogDirectoryTest {
     }
 
     @Test
-    void oneUserInTheSameProcess() throws IOException {
+    void aSecondOpenInTheSameProcessIsRefused() throws IOException {
         LogDirectory first = LogDirectory.open(store, "boot");
         assertThatThrownBy(() -> LogDirectory.open(store, "boot")).hasMessageContaining("in use");
         first.close();
@@ -90,7 +90,7 @@ final class LogDirectoryTest {
     }
 
     @Test
-    void rememberWhoseDirectoryItIs() throws IOException {
+    void theIdentityOfADirectorySurvivesACrash() throws IOException {
         LogDirectory directory = opened();
         assertThat(directory.identity()).isEmpty();
         LogDirectory.Identity identity = new LogDirectory.Identity("cluster", "directory", 4, 99);

@@ -63,7 +63,7 @@ final class LogTailCacheTest {
     }
 
     @Test
-    void ageGivesTheRoomBack() {
+    void expiredBatchesReturnTheirBytesToTheBudget() {
         append(one, 0, 30, 1);
         append(one, 1, 20, 5);
         assertThat(one.expire(3)).isTrue();

@@ -68,7 +68,7 @@ final class FlushModeChangeTest {
     }
 
     @Test
-    void whereItGoesBackAndForthTheLastChangeCounts() {
+    void aFlushModeChangeThatIsUndoneBeforeTheFlushIsNotRecorded() {
         ReplicaFixture f = new ReplicaFixture().inMode(FlushMode.OS).leading();
         f.produce(3, RequiredAcks.LEADER);
         f.inMode(FlushMode.COMMIT).metadata(f.configuration(1, 1, 1, 1, 2, 3));

@@ -138,7 +138,7 @@ class PartitionFetcherTest {
     }
 
     @Test
-    void aStartThatCannotBeFoundIsKnownUntilItIs() {
+    void aFailedOffsetLookupIsAReadFailureUntilALookupSucceeds() {
         PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
         reader.on(new PartitionFetcherEvent.SeekTo(SeekTarget.at(LogStartOrEnd.LATEST)), 0, effects);

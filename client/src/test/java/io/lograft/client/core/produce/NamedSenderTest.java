@@ -215,7 +215,7 @@ class NamedSenderTest {
     }
 
     @Test
-    void whatWasSkippedFailsAndTheNextGoOn() {
+    void aBatchThatIsOutOfOrderFailsAndTheNextOneIsWritten() {
         ProducerBatch single = sent(add(3)).get(0);
         add(9);
         ProducerBatch next =

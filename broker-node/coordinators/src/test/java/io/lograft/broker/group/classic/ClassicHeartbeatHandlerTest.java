@@ -68,7 +68,7 @@ class ClassicHeartbeatHandlerTest {
     }
 
     @Test
-    void refusedHeartbeatsAreNone() {
+    void refusedHeartbeatsDoNotExtendTheSession() {
         b.timeouts = new GroupMemberTimeouts(2_000, 5_000);
         group.becomeStable(a, b);
         b.generation = 7;

@@ -78,7 +78,7 @@ class ClassicRebalanceCoreTest {
     }
 
     @Test
-    void everyoneMayBeTooLate() {
+    void theGroupBecomesEmptyIfNoMemberRejoinsInTime() {
         a.timeouts = new GroupMemberTimeouts(60_000, 2_000);
         b.timeouts = a.timeouts;
         c.timeouts = a.timeouts;

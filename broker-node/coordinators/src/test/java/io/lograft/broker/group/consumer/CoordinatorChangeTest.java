@@ -65,7 +65,7 @@ class CoordinatorChangeTest {
     }
 
     @Test
-    void everybodyHasAWholeSession() {
+    void aNewCoordinatorRestartsEachSessionTimeout() {
         Client one = new Client(coordinator, "m1", "a").join();
         coordinator.pass(Client.SESSION_MS - 1);
         coordinator.changeCoordinator();

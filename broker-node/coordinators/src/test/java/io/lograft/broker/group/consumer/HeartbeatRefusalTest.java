@@ -61,7 +61,7 @@ class HeartbeatRefusalTest {
     }
 
     @Test
-    void theEpochBeforeGoesOnlyWithWhatTheMemberHolds() {
+    void thePreviousEpochIsRefusedWithPartitionsOfAnotherMember() {
         one.join();
         Client two = new Client(coordinator, "m2", "a").join();
         one.settle();

@@ -87,7 +87,7 @@ class StaticMemberTest {
 
     /** The next coordinator knows of no broken connection. */
     @Test
-    void oneThatDiedIsReplacedAtTheNextCoordinatorToo() {
+    void aDeadStaticMemberIsReplacedAfterACoordinatorChange() {
         Set<PartitionId> before = Set.copyOf(one.owned);
         coordinator.abandon(one.poll());
         coordinator.changeCoordinator();

@@ -47,7 +47,7 @@ final class CompactionPolicyTest {
     }
 
     @Test
-    void itIsDueAboveTheRatio() {
+    void compactionIsDueAboveTheDirtyRatio() {
         assertThat(plan(30, 10, RULES).dirtyRatio()).isEqualTo(2.0 / 3);
         assertThat(plan(30, 10, RULES).isDue()).isTrue();
         assertThat(plan(30, 20, RULES).isDue()).isFalse();

@@ -254,7 +254,7 @@ final class AlterConfigsHandlersTest {
     }
 
     @Test
-    void settingsOfKafkaAreTakenUnlessTheyPromiseWhatIsNotThere() {
+    void kafkaTopicSettingsAreAcceptedUnlessTheValueIsInvalidOrUnsupported() {
         assertThat(alter(TOPIC, "orders", SET, "segment.index.bytes", "52428800"))
                 .isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", SET, "unclean.leader.election.enable", "false"))

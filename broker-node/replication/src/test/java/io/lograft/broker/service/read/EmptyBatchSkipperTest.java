@@ -39,7 +39,7 @@ final class EmptyBatchSkipperTest {
     }
 
     @Test
-    void anEmptyEndGoesOnlyToClientsThatBearIt() throws IOException {
+    void anEmptyLastBatchIsSentOnlyToClientsThatAcceptIt() throws IOException {
         assertThat(baseOffsets(true, 22)).containsExactly(22L);
         assertThat(baseOffsets(false, 22)).isEmpty();
     }
