@@ -174,7 +174,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
 
     private void send(List<ProducerRecord> outputs) {
         for (ProducerRecord output : outputs) {
-            var unused = producer.send(output);
+            producer.send(output);
         }
     }
 

@@ -184,7 +184,7 @@ final class QueueWorkCommand extends QueueSubcommand {
             note(context, record + ", attempt " + delivery.attempt() + ": " + exit.reason());
             stored = delivery.retry(exit.reason());
         }
-        var unused = stored.exceptionally(unconfirmed -> {
+        stored.exceptionally(unconfirmed -> {
             note(context, record + ": the broker has not confirmed the outcome, so the record may come again");
             return null;
         });

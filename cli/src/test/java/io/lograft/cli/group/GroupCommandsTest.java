@@ -35,7 +35,7 @@ class GroupCommandsTest {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 Producer producer = cluster.producer()) {
             for (int i = 0; i < 20; i++) {
-                var unused = producer.send(ProducerRecord.of("orders", "v").withPartition(i % 2));
+                producer.send(ProducerRecord.of("orders", "v").withPartition(i % 2));
             }
         }
         fake.group("billing", "consumer", 2);

@@ -134,7 +134,7 @@ final class QueueConsumerHandlerThreads {
             delivery.retry(e.toString());
             failures.log("the handler of queue {} failed on {}", queue, delivery, e);
         }
-        var unused = delivery.settled().whenComplete((settled, lost) -> {
+        delivery.settled().whenComplete((settled, lost) -> {
             if (lost != null) {
                 losses.log(
                         "queue {} delivers {} again: {}",

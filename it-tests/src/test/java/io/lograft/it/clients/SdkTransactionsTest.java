@@ -140,7 +140,7 @@ class SdkTransactionsTest {
 
         successor.begin();
         send(successor, "out", "half");
-        var unused = successor.send(ProducerRecord.of("out", "key", "lost").withPartition(9));
+        successor.send(ProducerRecord.of("out", "key", "lost").withPartition(9));
         assertFails(successor::commit, ErrorCode.UNKNOWN_PARTITION, TransactionException.Remedy.ABORT);
         successor.abort();
         successor.begin();
@@ -374,7 +374,7 @@ class SdkTransactionsTest {
         try (Producer producer =
                 cluster.producer(ProducerOptions.builder().lingerMin(PATIENCE).build())) {
             for (String value : values) {
-                var unused = producer.send(ProducerRecord.of("in", "key", value));
+                producer.send(ProducerRecord.of("in", "key", value));
             }
         }
     }

@@ -209,7 +209,7 @@ class SubscribeUntilEndTest {
         try (TransactionalProducer producer = cluster.transactionalProducer("nightly-writer")) {
             producer.begin();
             for (int n = 0; n < 30; n++) {
-                var unused = producer.send(ProducerRecord.of(TOPIC, kind + " " + n)
+                producer.send(ProducerRecord.of(TOPIC, kind + " " + n)
                         .withPartition(n % 3)
                         .withTimestamp(timestampMs));
             }

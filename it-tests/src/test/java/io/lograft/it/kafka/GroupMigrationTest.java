@@ -124,7 +124,7 @@ class GroupMigrationTest {
     /** Writes a record to each partition, and waits until the group has read them and is of this kind. */
     private void settle(Lograft cluster, KafkaProducer<String, String> producer, String kind) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            var unused = producer.send(new ProducerRecord<>("orders", partition, null, Integer.toString(written++)));
+            producer.send(new ProducerRecord<>("orders", partition, null, Integer.toString(written++)));
         }
         pollUntilBalanced();
         Eventually.holds(LONG, "all records are read by a stable " + kind + " group", () -> {

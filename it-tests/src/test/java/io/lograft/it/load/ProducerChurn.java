@@ -107,7 +107,7 @@ public final class ProducerChurn implements AutoCloseable {
         var record = new org.apache.kafka.clients.producer.ProducerRecord<>(
                 TOPIC, Payload.key(number), Payload.value(number));
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var unused = producer.send(record, (written, failure) -> {
+            producer.send(record, (written, failure) -> {
                 if (failure == null) {
                     ledger.acknowledged(number, written.partition(), written.offset());
                 } else {

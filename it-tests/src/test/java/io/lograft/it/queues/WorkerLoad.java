@@ -169,7 +169,7 @@ public final class WorkerLoad implements AutoCloseable {
         }
         int partition = Murmur2.partition(job.key().getBytes(StandardCharsets.UTF_8), TestTopic.PARTITIONS);
         writes.put(job.number(), new UnservedClientCheck.Wait(partition, "the write of job " + job.number()));
-        var unused = producer.send(record, (written, failure) -> {
+        producer.send(record, (written, failure) -> {
             writes.remove(job.number());
             if (failure == null) {
                 board.acknowledged(job);

@@ -68,7 +68,7 @@ record WorkerShifts(Lograft cluster, Map<String, Object> kafkaSettings, String t
             case RETRY -> delivery.retry();
             case POSTPONE -> delivery.retryAfter(Duration.ofDays(1));
         };
-        var unused = stored.thenRun(done.confirm());
+        stored.thenRun(done.confirm());
     }
 
     void pollWithKafka(String worker, BooleanSupplier lasts) {

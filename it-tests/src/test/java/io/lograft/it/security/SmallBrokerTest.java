@@ -285,7 +285,7 @@ final class SmallBrokerTest {
                 .fetchOne(FetchOneRequest.newBuilder().setTopic("greedy-all").build());
         CompletableFuture<Throwable> firstRefusal = new CompletableFuture<>();
         for (int i = 0; i < 3_000; i++) {
-            var unused = new Subscriber(channel).failure.thenAccept(firstRefusal::complete);
+            new Subscriber(channel).failure.thenAccept(firstRefusal::complete);
         }
         assertThat(GrpcErrors.of(firstRefusal.join()).message()).contains("(limit open-calls)");
 

@@ -218,7 +218,7 @@ public final class MetadataQuorum implements AutoCloseable {
             LOG.warn("{}", reason);
             // Ratis may hold a lock that the transfer needs.
             Thread.ofVirtual().name("metadata-restart").start(() -> {
-                var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
+                transferLeadership(LOG_FAILED_TRANSFER_MS)
                         .whenComplete((done, failure) -> listeners.leadership().restartNeeded());
             });
         }
@@ -249,7 +249,7 @@ public final class MetadataQuorum implements AutoCloseable {
                 return;
             }
             // Without a log a leader can neither commit nor notice it. Another voter takes over sooner when asked.
-            var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
+            transferLeadership(LOG_FAILED_TRANSFER_MS)
                     .whenComplete((done, failure) -> listeners.fatal().accept(cause));
         }
 
@@ -366,7 +366,7 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     private static void forward(CompletableFuture<RaftClientReply> from, CompletableFuture<RaftClientReply> to) {
-        var unused = from.whenComplete((reply, failure) -> {
+        from.whenComplete((reply, failure) -> {
             if (failure != null) {
                 to.completeExceptionally(failure);
             } else {

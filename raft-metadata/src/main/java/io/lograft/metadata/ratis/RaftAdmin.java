@@ -61,7 +61,7 @@ final class RaftAdmin {
         try {
             executor.execute(() -> {
                 try {
-                    var unused = call.start().whenComplete((response, failure) -> {
+                    call.start().whenComplete((response, failure) -> {
                         if (failure != null) {
                             reply.completeExceptionally(failure);
                         } else {

@@ -69,7 +69,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
     }
 
     private void repeat(long periodMs, Runnable task) {
-        var unused = thread.scheduleWithFixedDelay(() -> guarded(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(() -> guarded(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
     /** A server that is closing throws; the next check sees its new state. */
@@ -183,7 +183,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
             return;
         }
         isForming = true;
-        var unused = quorum.submit(quorum.formCluster()).whenComplete((reply, failure) -> {
+        quorum.submit(quorum.formCluster()).whenComplete((reply, failure) -> {
             try {
                 thread.execute(() -> guarded(() -> formed(reply, failure)));
             } catch (RejectedExecutionException closed) {
@@ -216,7 +216,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
                 && !quorum.status().successors().isEmpty()) {
             LOG.warn("stepping down: the first entries of term {} are not on disk after {} ms", raft.term(), stuckMs);
             unstuckSeenMs = nowMs;
-            var unused = quorum.stepDown(TRANSFER_TIMEOUT_MS).thenAccept(reply -> {
+            quorum.stepDown(TRANSFER_TIMEOUT_MS).thenAccept(reply -> {
                 if (!reply.isOk()) {
                     LOG.warn("{}", reply.message());
                 }
@@ -235,7 +235,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
 
     private void writeNoOp() {
         if (isController()) {
-            var unused = quorum.submit(new MetadataCommand.NoOp()).whenComplete((reply, failure) -> {
+            quorum.submit(new MetadataCommand.NoOp()).whenComplete((reply, failure) -> {
                 if (failure != null || !reply.isOk()) {
                     LOG.warn("the periodic empty command was not committed: {}", failure == null ? reply : failure);
                     // Whatever keeps this leader from committing may not affect the next one.
@@ -246,7 +246,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
     }
 
     private void createCheckpoint() {
-        var unused = quorum.checkpoint().whenComplete((index, failure) -> {
+        quorum.checkpoint().whenComplete((index, failure) -> {
             if (failure != null) {
                 LOG.warn("no checkpoint of the metadata was created", failure);
             }

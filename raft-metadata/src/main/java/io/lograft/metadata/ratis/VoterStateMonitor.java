@@ -62,7 +62,7 @@ final class VoterStateMonitor implements AutoCloseable {
     }
 
     private void repeat(long delayMs, long periodMs, Runnable task) {
-        var unused = thread.scheduleWithFixedDelay(
+        thread.scheduleWithFixedDelay(
                 () -> {
                     try {
                         task.run();

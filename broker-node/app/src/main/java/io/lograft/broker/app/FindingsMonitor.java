@@ -85,7 +85,7 @@ final class FindingsMonitor {
     void tick() {
         if (isTickPending.compareAndSet(false, true)) {
             try {
-                var unused = CompletableFuture.runAsync(this::renew, worker).exceptionally(failed -> {
+                CompletableFuture.runAsync(this::renew, worker).exceptionally(failed -> {
                     // Monitoring must not end the broker that it watches.
                     LOG.error("the findings cannot be renewed", failed);
                     return null;

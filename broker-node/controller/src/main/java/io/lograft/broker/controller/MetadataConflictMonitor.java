@@ -79,7 +79,7 @@ final class MetadataConflictMonitor {
 
     private void submit(MetadataCommand command) {
         isSubmitting = true;
-        var unused = controller
+        controller
                 .submit(command)
                 .thenAccept(reply -> loop.execute(() -> {
                     isSubmitting = false;

@@ -154,7 +154,7 @@ final class VoterChangeExecutor {
     }
 
     private void leave(MetadataQuorumAccess quorum, long timeoutMs, Consumer<MetadataCommandReply> finish) {
-        var unused = quorum.transferLeadership(timeoutMs)
+        quorum.transferLeadership(timeoutMs)
                 .thenAccept(isDone -> loop.execute(() -> finish.accept(
                         isDone
                                 ? MetadataCommandReply.refused(
@@ -176,7 +176,7 @@ final class VoterChangeExecutor {
                     ? quorum.transferTo(status.of(to.get()).orElseThrow().voter(), leftMs)
                     : quorum.transferLeadership(leftMs)
                             .thenApply(isDone -> isDone ? MetadataCommandReply.OK : transferFailed());
-            var unused = reply.thenAccept(outcome -> loop.execute(() -> finish.accept(outcome)));
+            reply.thenAccept(outcome -> loop.execute(() -> finish.accept(outcome)));
         });
     }
 
@@ -255,7 +255,7 @@ final class VoterChangeExecutor {
             long deadlineMs,
             Consumer<MetadataCommandReply> finish) {
         long leftMs = Math.max(1, deadlineMs - loop.clock().nowMs());
-        var unused = quorum.setVoters(present, wanted, leftMs)
+        quorum.setVoters(present, wanted, leftMs)
                 .thenAccept(reply -> loop.execute(() -> finish.accept(VoterChangeValidator.ofBegunChange(reply))));
     }
 

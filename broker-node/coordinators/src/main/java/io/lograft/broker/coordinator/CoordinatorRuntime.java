@@ -207,7 +207,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
         Flow flow = flows.computeIfAbsent(request.getClass(), this::flowOf);
         Optional<UnservedRequestTracker.Request> waiting =
                 kind.waitsForClients(request) ? Optional.empty() : Optional.of(tracker.begin(flow));
-        var unused = reply.whenComplete((response, cancelled) -> {
+        reply.whenComplete((response, cancelled) -> {
             if (response instanceof FailedResult refused && kind.isClusterFault(refused.failure())) {
                 String cause = refused.failure().toString();
                 waiting.ifPresentOrElse(one -> one.failed(cause), () -> tracker.failed(flow, cause));

@@ -241,7 +241,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
         }
         long id = ++lastRequestId;
         requests.put(id, reply);
-        var unused = disconnected.thenRun(() -> loop.execute(() -> abandoned(request, id)));
+        disconnected.thenRun(() -> loop.execute(() -> abandoned(request, id)));
         core.handle(id, request, new CallContext());
         runEffects();
         scheduleTick(core.nextDeadlineMs(request));

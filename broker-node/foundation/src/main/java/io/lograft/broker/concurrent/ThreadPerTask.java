@@ -20,7 +20,7 @@ public final class ThreadPerTask implements Executor {
     /** Runs the task; one that throws ends the process by the fatal handler. */
     @Override
     public void execute(Runnable task) {
-        var unused = Thread.ofVirtual().name(name).start(() -> {
+        Thread.ofVirtual().name(name).start(() -> {
             try {
                 task.run();
             } catch (Throwable broken) {

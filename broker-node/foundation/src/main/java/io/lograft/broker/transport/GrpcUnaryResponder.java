@@ -60,7 +60,7 @@ public final class GrpcUnaryResponder {
     /** Responds when the future completes. {@code otherwise} maps any failure that is not a deliberate rejection. */
     public static <R> void respondLater(
             StreamObserver<R> client, CompletableFuture<R> later, Function<Throwable, Failure> otherwise) {
-        var unused = later.whenComplete((response, thrown) -> {
+        later.whenComplete((response, thrown) -> {
             Throwable cause = FutureErrors.unwrap(thrown);
             if (thrown == null) {
                 respond(client, response);

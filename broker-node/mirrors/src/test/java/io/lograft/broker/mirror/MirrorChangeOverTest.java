@@ -79,7 +79,7 @@ final class MirrorChangeOverTest {
     @Test
     void nothingJumpsInAPromotionOrBeforeTheUpgrade() {
         ModelChangeOver moved = new ModelChangeOver(MetadataVersion.LATEST);
-        var unused = moved.promote().notes();
+        moved.promote().notes();
 
         assertThat(moved.schemaJumpCount).isZero();
         assertThat(floor(moved)).isZero();
@@ -178,7 +178,7 @@ final class MirrorChangeOverTest {
     @Test
     void aPromotionCanBeRepeatedAfterAKillAtAnyStep() {
         killAfterEachStep(ModelChangeOver::promote, (killed, step) -> {
-            var unused = killed.promote().notes();
+            killed.promote().notes();
             assertThat(killed.states()).as(step).containsOnly(PROMOTED);
             assertWholeOrUndone(killed, PROMOTED, step);
         });

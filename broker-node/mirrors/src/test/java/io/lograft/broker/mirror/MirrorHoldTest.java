@@ -93,7 +93,7 @@ final class MirrorHoldTest {
         copy(snapshot(1, Map.of("stage", 2L)), Optional.empty());
         model.change(new MirrorChange.NameGroupsAtRisk(
                 ModelChangeOver.MIRROR, new TreeMap<>(Map.of("stage", List.of("a")))));
-        var unused = model.failOver().notes();
+        model.failOver().notes();
 
         follow(ModelChangeOver.END);
 
@@ -113,7 +113,7 @@ final class MirrorHoldTest {
     @Test
     void aFailoverKeepsTheHoldUntilTheGroupHasReadTheCopiedRecords() {
         copy(snapshot(1, Map.of("stage", 2L)), Optional.empty());
-        var unused = model.failOver().notes();
+        model.failOver().notes();
         assertThat(hold().neededFromOffset()).isEqualTo(1);
 
         follow(3);

@@ -25,7 +25,7 @@ final class MirrorOffsetSyncPhaseTest {
         assertThatCode(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
                 .doesNotThrowAnyException();
 
-        var unused = model.promote().until(Action.COPY_OFFSETS);
+        model.promote().until(Action.COPY_OFFSETS);
 
         assertThatThrownBy(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
                 .hasMessageContaining("has stopped their topics");

@@ -233,7 +233,7 @@ final class ModelChangeOver {
     /** What the cluster does by itself after a broker has died. */
     void recover() {
         if (progress().attempt().isPresent()) {
-            var unused = undo().notes();
+            undo().notes();
         }
     }
 

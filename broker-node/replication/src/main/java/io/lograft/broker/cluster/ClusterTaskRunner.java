@@ -114,7 +114,7 @@ public final class ClusterTaskRunner {
             if (run.isDone()) {
                 scheduleNextRun(run.join());
             } else {
-                var unused = run.thenAccept(result -> loop.execute(() -> scheduleNextRun(result)));
+                run.thenAccept(result -> loop.execute(() -> scheduleNextRun(result)));
             }
         }
 

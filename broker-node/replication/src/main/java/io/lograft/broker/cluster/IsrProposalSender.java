@@ -73,7 +73,7 @@ public final class IsrProposalSender implements ReplicaControllerPort {
                 "{}: the leader lacks committed records, and this replica keeps them: {}",
                 name(partition),
                 report.reason());
-        var unused = session.submit(new MetadataCommand.ReportMissingRecords(
+        session.submit(new MetadataCommand.ReportMissingRecords(
                         partition,
                         new BrokerRef(self, session.brokerEpoch()),
                         report.leaderEpoch(),

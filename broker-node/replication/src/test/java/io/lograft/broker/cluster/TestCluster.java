@@ -324,8 +324,7 @@ final class TestCluster implements AutoCloseable {
         public void registered(long brokerEpoch, boolean isResumed) {
             events.add(isResumed ? "resumed" : "registered");
             if (!isResumed && losses != null) {
-                var unused = session.whenCaughtUp(brokerEpoch)
-                        .thenRun(() -> session.unfence(brokerEpoch, losses.apply(image())));
+                session.whenCaughtUp(brokerEpoch).thenRun(() -> session.unfence(brokerEpoch, losses.apply(image())));
             }
         }
 

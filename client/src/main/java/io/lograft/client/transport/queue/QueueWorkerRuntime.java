@@ -215,7 +215,7 @@ public final class QueueWorkerRuntime {
     public void close(long timeoutMs) {
         stop();
         CompletableFuture<Void> loopEnd = session.loop().orAtEnd(new CompletableFuture<>(), null);
-        var unused = loopEnd.thenRun(this::loopEnded);
+        loopEnd.thenRun(this::loopEnded);
         awaitConfirmations(timeoutMs);
         loopEnd.cancel(false);
         onLoop(() -> {

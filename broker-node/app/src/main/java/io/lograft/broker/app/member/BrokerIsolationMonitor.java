@@ -66,7 +66,7 @@ public final class BrokerIsolationMonitor {
                 .filter(id -> !id.equals(self))
                 .map(id -> probe(id, responses))
                 .toArray(CompletableFuture[]::new);
-        var unused = CompletableFuture.allOf(requests)
+        CompletableFuture.allOf(requests)
                 .whenComplete((done, unanswered) -> member.loop().execute(() -> {
                     verdict.recordPoll(new BrokerIsolationDetector.PollResult(voters, servers, responses), nowMs());
                     nextPollMs = nowMs() + POLL_INTERVAL_MS;

@@ -85,7 +85,7 @@ public final class BrokerReadiness {
     /** Reports log recovery as the reason for not being ready, until this future completes. */
     void recovering(CompletableFuture<?> recovery) {
         isRecovering = true;
-        var unused = recovery.whenComplete((logs, failure) -> isRecovering = false);
+        recovery.whenComplete((logs, failure) -> isRecovering = false);
     }
 
     /** Marks the broker as ready, unless it is stopping or broken. Returns true if it was not ready before. */

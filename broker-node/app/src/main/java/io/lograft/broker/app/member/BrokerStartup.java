@@ -195,7 +195,7 @@ final class BrokerStartup implements MetadataImageListener {
             return;
         }
         LOG.info("reporting the replicas that have moved here since the restored metadata were saved");
-        var unused = session.submit(adoptions.getFirst()).thenAccept(reply -> {
+        session.submit(adoptions.getFirst()).thenAccept(reply -> {
             if (!reply.isOk()) {
                 LOG.warn("the moved replicas are not adopted yet: {}", reply.message());
             }

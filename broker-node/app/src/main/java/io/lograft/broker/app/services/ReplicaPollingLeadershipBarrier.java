@@ -88,7 +88,7 @@ final class ReplicaPollingLeadershipBarrier implements FreshMetadataBarrier {
         CompletableFuture<Void> passed = byReplicas.thenCompose(
                 isConfirmed -> isConfirmed ? CompletableFuture.<Void>completedFuture(null) : byController);
         // A controller may appear while a replica is silent, so the first confirmation counts.
-        var unused = byController.thenRun(() -> passed.complete(null));
+        byController.thenRun(() -> passed.complete(null));
         return passed;
     }
 
@@ -103,7 +103,7 @@ final class ReplicaPollingLeadershipBarrier implements FreshMetadataBarrier {
             return shared;
         }
         EventLoop.Timer timer = loop.schedule(CONTROLLER_WAIT_MS, () -> overdue.complete(null));
-        var unused = call.whenComplete((index, failure) -> {
+        call.whenComplete((index, failure) -> {
             timer.cancel();
             overdueByCall.remove(call);
             if (failure != null) {

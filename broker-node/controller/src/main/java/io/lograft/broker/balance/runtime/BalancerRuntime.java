@@ -171,7 +171,7 @@ public final class BalancerRuntime {
                 .toArray(CompletableFuture[]::new);
         CompletableFuture<Void> enough = CompletableFuture.allOf(reports);
         EventLoop.Timer timer = loop.schedule(REPORT_MS_MAX, () -> enough.complete(null));
-        var unused = enough.whenComplete((done, failure) -> loop.execute(() -> {
+        enough.whenComplete((done, failure) -> loop.execute(() -> {
             timer.cancel();
             next.accept(refreshView());
         }));
@@ -203,8 +203,7 @@ public final class BalancerRuntime {
         hadEffects = !round.effects().isEmpty();
         List<CompletableFuture<BalanceStatus>> requests = takeStatusRequests();
         // The next round must see the outcome of this one's commands, or it would plan the same moves again.
-        var unused = CompletableFuture.allOf(
-                        round.effects().stream().map(this::execute).toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(round.effects().stream().map(this::execute).toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> loop.execute(() -> {
                     isInRound = false;
                     status = Optional.of(round.status()).filter(last -> balancer != null);
@@ -238,7 +237,7 @@ public final class BalancerRuntime {
     private void changeVoters(String what, Supplier<CompletableFuture<?>> change) {
         if (!isChangingVoters) {
             isChangingVoters = true;
-            var unused = attempt(what, change.get())
+            attempt(what, change.get())
                     .thenAccept(failure -> loop.execute(() -> {
                         isChangingVoters = false;
                         if (balancer != null) {

@@ -48,7 +48,7 @@ record QueueLeaderNotifier(QueueContext context) implements QueueStateShard.Part
     }
 
     private void remind(String queue, PartitionId partition) {
-        var unused = context.peers()
+        context.peers()
                 .sendToLeader(QueuePeerMessageCodec.requestFor(queue, partition)
                         .setReminder(true)
                         .build());

@@ -165,7 +165,7 @@ final class QueuePartitionAdminHandler {
     }
 
     private void sendToStore(QueuePartitionLeadership term, AskAboutQueueRequest request, Runnable then) {
-        var unused = term.context
+        term.context
                 .peers()
                 .sendToStoreWithRetries(request)
                 .thenAccept(response -> term.loop.execute(() -> {

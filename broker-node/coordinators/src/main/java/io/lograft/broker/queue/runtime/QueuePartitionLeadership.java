@@ -292,7 +292,7 @@ final class QueuePartitionLeadership {
     }
 
     <T> void when(CompletableFuture<T> response, Consumer<T> step) {
-        var unused = response.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
+        response.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
     }
 
     void after(long delayMs, Runnable step) {

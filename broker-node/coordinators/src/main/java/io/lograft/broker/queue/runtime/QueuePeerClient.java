@@ -103,7 +103,7 @@ final class QueuePeerClient {
 
     private void retryUntil(
             long untilMs, AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> result) {
-        var unused = sendToStore(request).thenAccept(response -> {
+        sendToStore(request).thenAccept(response -> {
             ErrorCode code = QueuePeerMessageCodec.error(response);
             boolean isAway = code == ErrorCode.NOT_COORDINATOR || code == ErrorCode.COORDINATOR_NOT_AVAILABLE;
             if (isAway && loop.clock().nowMs() < untilMs) {

@@ -92,7 +92,7 @@ final class RedriveDeadLetterReader {
     }
 
     private void find(OffsetLookupQuery.Position position, int leaderEpoch, Consumer<OffsetLookupResult.Found> then) {
-        var unused = context.local()
+        context.local()
                 .offsets()
                 .find(new OffsetLookupQuery(partition, leaderEpoch, position))
                 .thenAccept(finding -> loop.execute(() -> {

@@ -177,7 +177,7 @@ public final class TransactionCoordinatorRuntime {
     private void resolvePending(String groupId, OffsetCommitTransactionId pending, Consumer<Boolean> ended) {
         TransactionalProducerIdAndEpoch producer =
                 new TransactionalProducerIdAndEpoch(pending.producerId(), (short) pending.producerEpoch());
-        var unused = sendToCoordinator(new TransactionRequest.Resolve(
+        sendToCoordinator(new TransactionRequest.Resolve(
                         producer, new TransactionParticipant.Group(groupId), pending.number() - 1, false))
                 .thenAccept(reply -> {
                     if (reply instanceof TransactionReply.Orphaned(TransactionDecision decision)) {

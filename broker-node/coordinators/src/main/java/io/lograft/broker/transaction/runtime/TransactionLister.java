@@ -96,7 +96,7 @@ final class TransactionLister {
         }
 
         void step(String after) {
-            var unused = slicesAfter.apply(search, after).thenApply(this::take).whenComplete((reached, failure) -> {
+            slicesAfter.apply(search, after).thenApply(this::take).whenComplete((reached, failure) -> {
                 if (search.isScan()) {
                     nextStep().ifPresent(Runnable::run);
                 }

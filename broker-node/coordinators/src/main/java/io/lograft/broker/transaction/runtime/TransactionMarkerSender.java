@@ -49,7 +49,7 @@ final class TransactionMarkerSender implements TransactionShardAdapter.Markers {
         if (!pending.isWanted().getAsBoolean()) {
             return;
         }
-        var unused = send(pending.marker()).thenAccept(reply -> {
+        send(pending.marker()).thenAccept(reply -> {
             if (reply instanceof TransactionReply.Refused refused) {
                 retry(pending, failures + 1, refused);
             } else {

@@ -47,7 +47,7 @@ final class TransactionPeerRequestHandler {
         addTogether(requests);
         for (int i = 0; i < requests.size(); i++) {
             int index = i;
-            var unused = handle(requests.get(i)).thenAccept(reply -> respond.accept(index, reply));
+            handle(requests.get(i)).thenAccept(reply -> respond.accept(index, reply));
         }
     }
 

@@ -215,7 +215,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
         List<MirrorPartitionRuntime> requested = wanted;
         Set<String> topics =
                 requested.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
-        var unused = loop.source()
+        loop.source()
                 .view(topics)
                 .whenComplete((view, failure) -> loop.later(() -> {
                     isViewAwaited = false;
@@ -293,7 +293,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
         List<SourceClusterClient.Read> reads =
                 fetching.stream().map(this::nextRead).toList();
         fetching.forEach(copy -> copy.on(new MirrorPartitionEvent.ReadSent()));
-        var unused = loop.source()
+        loop.source()
                 .fetch(broker, reads, waitMs, bytesMax)
                 .thenAccept(results -> loop.later(() -> {
                     windows.close(
@@ -351,7 +351,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
                             .put(id.partition(), wallMs));
         }
         storeTimesAtMs = Long.MAX_VALUE;
-        var unused = context.metadata()
+        context.metadata()
                 .changeAll(times.keySet().stream()
                         .map(topic -> new MirrorChange.CaughtUp(topic, times.get(topic)))
                         .toList())

@@ -252,7 +252,7 @@ final class MirrorPartitionRuntime {
 
     /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
     private void report(MirrorChange.Fail finding) {
-        var unused = context.metadata()
+        context.metadata()
                 .submit(new MetadataCommand.AlterMirror(finding))
                 .thenAcceptAsync(
                         reply -> {

@@ -172,8 +172,7 @@ public final class GrpcDeleteRecordsHandler implements AdminServiceApi.Deletion 
                 .setTimeoutMs((int) timeoutMs)
                 .setOwnPartitionsOnly(true)
                 .build();
-        var unused = peers.call(
-                        leader, AdminServiceGrpc.getDeleteRecordsMethod(), request, timeoutMs + RESPONSE_MARGIN_MS)
+        peers.call(leader, AdminServiceGrpc.getDeleteRecordsMethod(), request, timeoutMs + RESPONSE_MARGIN_MS)
                 .whenComplete((response, failure) -> {
                     for (int i = 0; i < all.size(); i++) {
                         PendingDeletion pending = all.get(i);

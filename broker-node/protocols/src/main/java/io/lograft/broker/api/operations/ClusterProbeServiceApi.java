@@ -116,7 +116,7 @@ public final class ClusterProbeServiceApi extends ClusterProbeServiceGrpc.Cluste
         }
 
         private void whenDone(CompletableFuture<MetadataCommandReply> change, String failurePrefix, Runnable next) {
-            var unused = change.whenComplete((reply, thrown) -> loop.execute(() -> {
+            change.whenComplete((reply, thrown) -> loop.execute(() -> {
                 if (thrown != null) {
                     fail(GrpcUnaryResponder.unexpected(FutureErrors.unwrap(thrown)));
                 } else if (!reply.isOk()) {

@@ -46,7 +46,7 @@ public final class FetchHandler implements KafkaRequestHandler {
 
     private EventLoop assignLoop(KafkaRequestContext.Connection connection) {
         EventLoop loop = loops.loopFor(connections.getAndIncrement());
-        var unused = connection.ended().thenRunAsync(connection.fetchSession()::close, loop);
+        connection.ended().thenRunAsync(connection.fetchSession()::close, loop);
         return loop;
     }
 }

@@ -215,7 +215,7 @@ public final class RestorePointWriter implements ClusterTask {
     private void announce(ClusterImage image) {
         announceAtMs = nowMs() + intervalMs;
         saved.draft.announcements(image).forEach((leader, queries) -> {
-            var unused = sources.leaders().apply(leader, queries).exceptionally(failure -> {
+            sources.leaders().apply(leader, queries).exceptionally(failure -> {
                 LOG.debug("broker {} has not heard of the restore point: {}", leader, failure.toString());
                 return List.of();
             });
@@ -460,7 +460,7 @@ public final class RestorePointWriter implements ClusterTask {
         }
 
         void close() {
-            var unused = lastWork.whenCompleteAsync(
+            lastWork.whenCompleteAsync(
                     (done, failure) -> {
                         try {
                             encoder.close();

@@ -93,7 +93,7 @@ public final class LegacyOffsetBackupScheduler implements BackupFreshness {
         }
         isCollecting = true;
         ClusterImage requested = context.image().get();
-        var unused = coordinators
+        coordinators
                 .get()
                 .thenCompose(shards -> endsOfOutputs(shards)
                         .thenAccept(found -> context.loop().execute(() -> save(requested, shards, found))))

@@ -77,7 +77,7 @@ final class LegacyOffsetBackupWriter {
         }
         isLoading = true;
         loadingSinceMs = Math.min(loadingSinceMs, context.loop().clock().nowMs());
-        var unused = NewestBackup.in(context.store(), directory, LegacyOffsetBackup::decode)
+        NewestBackup.in(context.store(), directory, LegacyOffsetBackup::decode)
                 .whenCompleteAsync(
                         (newest, failure) -> {
                             isLoading = false;

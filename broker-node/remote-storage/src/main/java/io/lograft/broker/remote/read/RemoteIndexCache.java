@@ -90,7 +90,7 @@ final class RemoteIndexCache {
 
     /** Loads a page of {@link #lastManifest}. That may be outdated, so a missing page is not reported as lost. */
     void prefetch(RemoteObject page) {
-        var unused = downloader.page(page).thenApply(objects -> keepPage(page, objects));
+        downloader.page(page).thenApply(objects -> keepPage(page, objects));
     }
 
     private List<RemoteObject> keepPage(RemoteObject page, List<RemoteObject> objects) {

@@ -370,7 +370,7 @@ public final class ReplicaRuntime {
     public CompletableFuture<TransactionReply> writeMarker(TransactionalBatchInfo write, TransactionDecision decision) {
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
         UnservedRequestTracker.Request request = unserved.begin(MARKERS);
-        var unused = reply.thenAccept(written -> {
+        reply.thenAccept(written -> {
             if (written instanceof TransactionReply.Refused refused) {
                 request.refused(refused.failure());
             } else {

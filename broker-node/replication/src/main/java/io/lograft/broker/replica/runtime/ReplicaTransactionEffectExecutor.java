@@ -54,7 +54,7 @@ final class ReplicaTransactionEffectExecutor {
     }
 
     private void send(ReplicaEffect.CoordinatorRequest query, TransactionRequest request) {
-        var unused = partition
+        partition
                 .dependencies()
                 .coordinators()
                 .send(request)

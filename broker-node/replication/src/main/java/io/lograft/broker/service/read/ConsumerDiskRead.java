@@ -68,7 +68,7 @@ final class ConsumerDiskRead {
 
     /** Runs the task, on any thread, once the read has succeeded or failed. */
     void whenDone(Runnable task) {
-        var unused = tookNs.whenComplete((duration, failure) -> task.run());
+        tookNs.whenComplete((duration, failure) -> task.run());
     }
 
     /** Returns how long the finished read has taken, or 0 if it has failed. */

@@ -75,7 +75,7 @@ final class ReplicationServerTest {
                 .build());
         assertThat(call.sent).hasSize(1);
         ReplicationStreamToFollower open = server.stream(1).orElseThrow();
-        var unused = call.done.whenComplete((nothing, refused) -> {
+        call.done.whenComplete((nothing, refused) -> {
             open.add(Following.getDefaultInstance());
             open.flush();
         });

@@ -105,7 +105,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     private void turnLater(MirrorLoop loop) {
-        var unused = thread.schedule(TURN_MS, () -> {
+        thread.schedule(TURN_MS, () -> {
             if (loop.turn()) {
                 turnLater(loop);
             }
@@ -263,9 +263,9 @@ final class MirrorHost implements MirrorTargetClusterClient {
         CompletableFuture<R> answer = new CompletableFuture<>();
         part.host(id.value())
                 .ifPresent(other -> other.broker.process().serve(() -> {
-                    var unused = request.apply(other).thenAcceptAsync(answer::complete, thread);
+                    request.apply(other).thenAcceptAsync(answer::complete, thread);
                 }));
-        var unused = thread.schedule(
+        thread.schedule(
                 ANSWER_MS,
                 () -> answer.completeExceptionally(
                         new RequestFailedException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));

@@ -124,7 +124,7 @@ final class Mirroring implements CombinedPart {
 
     private void send(int number, MirrorHost host, EndMirrorRequest request) {
         try {
-            var unused = host.runtime()
+            host.runtime()
                     .changeOver(request)
                     .whenComplete((response, failure) -> cluster.after(0, () -> {
                         if (failure != null) {

@@ -156,7 +156,7 @@ public final class SimQueueHost {
         void close() {
             process.serve(() -> {
                 isClosed = true;
-                var unused = real.close();
+                real.close();
             });
         }
 
