@@ -78,7 +78,7 @@ final class LostManifestTest {
     void aMissingPageOfPagesOrOneOfItsPagesIsReplaced(boolean isPageOfPages) {
         upload(600);
         RemoteObject upper = broker.downloads()
-                .pagesOfPages(broker.pointer().manifestKey())
+                .nestedPages(broker.pointer().manifestKey())
                 .join()
                 .getLast();
         RemoteObject lost =
@@ -124,11 +124,8 @@ final class LostManifestTest {
         seldomSwept.write(600);
         seldomSwept.pass(30_000);
         RemoteLogRecord before = seldomSwept.pointer();
-        RemoteObject lost = seldomSwept
-                .downloads()
-                .pagesOfPages(before.manifestKey())
-                .join()
-                .getLast();
+        RemoteObject lost =
+                seldomSwept.downloads().nestedPages(before.manifestKey()).join().getLast();
         store.objects.remove(lost.key());
 
         assertThat(seldomSwept.readFrom(0))

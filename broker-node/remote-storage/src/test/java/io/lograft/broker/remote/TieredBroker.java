@@ -676,7 +676,7 @@ public final class TieredBroker implements Clock {
         pass(90_000);
         Set<String> named = new TreeSet<>(Set.of(pointer().manifestKey()));
         manifest().referencedEntries().forEach(entry -> named.add(entry.key()));
-        downloads().pagesOfPages(pointer().manifestKey()).join().forEach(page -> named.add(page.key()));
+        downloads().nestedPages(pointer().manifestKey()).join().forEach(page -> named.add(page.key()));
         List<RemoteObject> objects =
                 downloads().objects(manifest().referencedEntries()).join();
         objects.forEach(object -> named.add(object.key()));

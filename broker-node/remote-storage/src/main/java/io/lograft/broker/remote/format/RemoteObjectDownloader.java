@@ -54,7 +54,7 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     }
 
     /** Returns the pages that a manifest references, but that {@link #manifest} leaves out. */
-    public CompletableFuture<List<RemoteObject>> pagesOfPages(String manifestKey) {
+    public CompletableFuture<List<RemoteObject>> nestedPages(String manifestKey) {
         List<RemoteObject> pages = new ArrayList<>();
         return storedManifest(manifestKey)
                 .thenCompose(stored -> expand(stored.referencedEntries(), Set.of(), page -> {

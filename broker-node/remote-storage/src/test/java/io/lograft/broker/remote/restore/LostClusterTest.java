@@ -537,7 +537,7 @@ final class LostClusterTest {
         upload(original, 650);
         original.pass(10_000);
         RemoteObject lost = original.downloads()
-                .pagesOfPages(original.pointer().manifestKey())
+                .nestedPages(original.pointer().manifestKey())
                 .join()
                 .getLast();
         original.store.objects.remove(lost.key());
@@ -578,7 +578,7 @@ final class LostClusterTest {
 
         assertThat(restoreWithManyPages()).isNotEmpty();
         assertThat(second.downloads()
-                        .pagesOfPages(second.pointer().manifestKey())
+                        .nestedPages(second.pointer().manifestKey())
                         .join())
                 .isEmpty();
     }

@@ -316,7 +316,7 @@ public final class TieringChecker {
             }
             List<RemoteObject> objects = downloader.objects(manifest.entries()).join();
             named.add(pointer.manifestKey());
-            downloader.pagesOfPages(pointer.manifestKey()).join().forEach(page -> named.add(page.key()));
+            downloader.nestedPages(pointer.manifestKey()).join().forEach(page -> named.add(page.key()));
             Stream.concat(
                             manifest.referencedEntries().stream(),
                             downloader.objects(manifest.referencedEntries()).join().stream())
