@@ -1,7 +1,7 @@
 package io.lograft.broker.access;
 
 import io.lograft.access.Quota;
-import io.lograft.broker.budget.Pacer;
+import io.lograft.broker.concurrent.Pacer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

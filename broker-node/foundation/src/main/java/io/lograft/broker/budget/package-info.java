@@ -6,7 +6,7 @@
  * {@link io.lograft.broker.budget.HeapBudget} keeps their sum within the heap. In a
  * {@link io.lograft.broker.budget.TenantByteBudget}, requests wait for their share.
  * {@link io.lograft.broker.budget.ConnectionLimitTracker} decides which connections stay. Every refusal names a
- * {@link io.lograft.broker.budget.OverloadLimitName}. A {@link io.lograft.broker.budget.Pacer} holds work to a rate.
+ * {@link io.lograft.broker.budget.OverloadLimitName}.
  *
  * <p>Knows no protocol: the packages {@code transport}, {@code gateway} and {@code kafka} apply the decisions.
  */

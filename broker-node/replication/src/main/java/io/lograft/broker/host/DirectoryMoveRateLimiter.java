@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.budget.Pacer;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorFetchSizer;

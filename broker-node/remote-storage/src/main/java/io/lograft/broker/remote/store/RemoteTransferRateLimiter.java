@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.store;
 
-import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Pacer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.host.scrub;
 
-import io.lograft.broker.budget.Pacer;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.StorageSettingTable;
 

@@ -2,10 +2,10 @@ package io.lograft.broker.replica.compaction;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
-import io.lograft.broker.budget.Pacer;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;

@@ -1,6 +1,6 @@
 package io.lograft.broker.replica.transport;
 
-import io.lograft.broker.budget.Pacer;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.model.BrokerId;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.lograft.broker.budget;
+package io.lograft.broker.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.lograft.broker.budget;
+package io.lograft.broker.concurrent;
 
 /**
  * Computes the pauses that hold work to a rate, usually of bytes. The work forms a queue that is served at that rate.
