@@ -69,7 +69,7 @@ public final class BrokerLifecycle {
         return metrics.reversed().stream().map(text -> text.apply(detail)).collect(Collectors.joining());
     }
 
-    /** Runs the steps of the start. If one fails, the later ones do not run, and everything is stopped. */
+    /** Runs the steps of the start. If one throws an IOException, the later ones do not run, and everything is stopped. */
     public void start() throws IOException {
         try {
             for (StartStep step : starts) {
