@@ -1,8 +1,8 @@
 package io.lograft.cli;
 
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.LograftException;
 import io.lograft.model.Amount;
-import io.lograft.model.TerminalEscaper;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;

@@ -25,6 +25,7 @@ import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.KafkaOptsVariable;
 import io.lograft.cli.ProcessLocale;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.broker.BrokerDaemonStarter.Return;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.record.Compression;
@@ -327,7 +328,12 @@ public final class BrokerMain {
         }
         ProcessHandle process = found.get();
         process.destroy();
-        if (!new Deadline(STOP_MAX).until(() -> OsProcessState.of(process) == OsProcessState.ENDED, POLL_MS)) {
+        boolean hasEnded;
+        try (var _ =
+                WaitNotice.of(err, "waiting for broker " + config.brokerId().value() + " to stop")) {
+            hasEnded = new Deadline(STOP_MAX).until(() -> OsProcessState.of(process) == OsProcessState.ENDED, POLL_MS);
+        }
+        if (!hasEnded) {
             return fail(
                     "REQUEST_TIMED_OUT",
                     "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()

@@ -24,6 +24,10 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  lograft broker drain 2"})
 final class BrokerDrainCommand extends ConnectedCommand {
     private static final long PAUSE_MS = 250;
+
+    /** A drain that makes no progress repeats its line this often. */
+    private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
+
     private static final int STALL_SECONDS_MAX = 60;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
@@ -45,6 +49,7 @@ final class BrokerDrainCommand extends ConnectedCommand {
         BrokerDrain drain = cluster.admin().drainBroker(brokerId);
         int changed = drain.partitionsChanged();
         int total = changed + left(drain);
+        Deadline silence = new Deadline(Duration.ofSeconds(1));
         try (ProgressPrinter progress = drain.isComplete()
                 ? null
                 : ProgressPrinter.ofPartitions("drain broker " + brokerId, total, context.err())) {
@@ -57,7 +62,11 @@ final class BrokerDrainCommand extends ConnectedCommand {
                 }
                 changed += drain.partitionsChanged();
                 String line = "draining: " + left(drain) + " of " + Amount.present(total, "partition") + " left";
-                progress.show(Math.max(0, total - left(drain)), total, "", left(drain) == shown ? null : line);
+                boolean hasLine = left(drain) != shown || silence.isExpired();
+                progress.show(Math.max(0, total - left(drain)), total, "", hasLine ? line : null);
+                if (hasLine) {
+                    silence = new Deadline(REMINDER_INTERVAL);
+                }
             }
         }
         if (!drain.isComplete()) {

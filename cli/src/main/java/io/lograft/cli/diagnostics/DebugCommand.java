@@ -6,6 +6,7 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.OwnerOnlyFileWriter;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.io.IOException;
@@ -47,7 +48,10 @@ public final class DebugCommand extends ParentOnlyCommand {
             String folder = "lograft-bundle-" + TIME.format(Instant.now());
             Path file = named != null ? named : Path.of(folder + ".zip");
             OwnerOnlyFileWriter.check(file);
-            DebugBundle bundle = new DebugBundleCollector(context, cluster).gather();
+            DebugBundle bundle;
+            try (var _ = WaitNotice.of(context.err(), "waiting for the reports of the brokers")) {
+                bundle = new DebugBundleCollector(context, cluster).gather();
+            }
             byte[] zip = bundle.zip(folder);
             OwnerOnlyFileWriter.write(file, zip);
             record Written(String file, int bytes, List<Integer> brokers, List<String> missing) {}

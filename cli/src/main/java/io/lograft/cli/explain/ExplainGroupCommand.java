@@ -3,6 +3,7 @@ package io.lograft.cli.explain;
 import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -48,7 +49,10 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             if (ShareGroupAdminMisuseChecker.isQueue(before.kind())) {
                 throw ShareGroupAdminMisuseChecker.refusal(group, "explain");
             }
-            Thread.sleep(passed.toMillis());
+            try (var _ =
+                    WaitNotice.of(context.err(), "watching group " + group + " for " + passed.toSeconds() + " s")) {
+                Thread.sleep(passed.toMillis());
+            }
             GroupDescription now = admin.groups().describe(group);
             context.print(ExplainCommandOutput.of(
                     "group " + group, new ExplainFindingsCollector(admin).ofGroup(before, now, passed)));

@@ -5,6 +5,7 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
@@ -100,7 +101,9 @@ public final class PerfFailoverCommand implements Callable<Integer> {
             try (Producer producer = producerClient.producer();
                     FailoverLoadGenerator load = loadOptions.start(producer, topic)) {
                 PerfFailoverClusterPoller poller = new PerfFailoverClusterPoller(adminClient.admin(), topic);
-                Thread.sleep(WARM_UP_MS);
+                try (var _ = WaitNotice.of(context.err(), "warming up")) {
+                    Thread.sleep(WARM_UP_MS);
+                }
                 return runAll(
                         parsed,
                         local,
@@ -139,9 +142,12 @@ public final class PerfFailoverCommand implements Callable<Integer> {
         for (int run = 1; run <= runs; run++) {
             for (InjectedFaultType event : all) {
                 try {
-                    PerfFailoverTrial.Outcome outcome = trial.run(() -> event == InjectedFaultType.COMMAND
-                            ? new ShellCommandFault(strikeCommand, healCommand)
-                            : LocalClusterFault.choose(event, local, poller));
+                    PerfFailoverTrial.Outcome outcome;
+                    try (var _ = WaitNotice.of(context.err(), "measuring " + event + ", run " + run + " of " + runs)) {
+                        outcome = trial.run(() -> event == InjectedFaultType.COMMAND
+                                ? new ShellCommandFault(strikeCommand, healCommand)
+                                : LocalClusterFault.choose(event, local, poller));
+                    }
                     report.outcome(run, event, outcome);
                     unsuccessful += outcome.failed() == 0 ? 0 : 1;
                 } catch (CliFailure | LograftException failed) {

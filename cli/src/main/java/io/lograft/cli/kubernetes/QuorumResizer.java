@@ -2,6 +2,7 @@ package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Deadline;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -19,11 +20,15 @@ record QuorumResizer(CliContext context, Admin admin) {
 
     void execute(QuorumResizePlan plan) throws InterruptedException {
         for (int id : plan.added()) {
-            change(id, admin::addVoter, ErrorCode.ALREADY_A_VOTER);
+            try (var _ = WaitNotice.of(context.err(), "waiting for broker " + id + " to become a voter")) {
+                change(id, admin::addVoter, ErrorCode.ALREADY_A_VOTER);
+            }
             context.err().println("broker " + id + " is a voter");
         }
         for (int id : plan.removed()) {
-            change(id, admin::removeVoter, ErrorCode.UNKNOWN_VOTER);
+            try (var _ = WaitNotice.of(context.err(), "waiting for broker " + id + " to leave the quorum")) {
+                change(id, admin::removeVoter, ErrorCode.UNKNOWN_VOTER);
+            }
             context.err().println("broker " + id + " is no longer a voter");
         }
     }

@@ -5,6 +5,7 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.local.LocalCluster.BrokerStatus;
 import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
@@ -135,7 +136,10 @@ public final class LocalClusterCommand implements Callable<Integer> {
         if (sets != null) {
             cluster.addSettings(sets);
         }
-        List<Integer> started = cluster.start(TIMEOUT);
+        List<Integer> started;
+        try (var _ = WaitNotice.of(CliContext.of(spec).err(), "waiting for the brokers to start")) {
+            started = cluster.start(TIMEOUT);
+        }
         double seconds = (System.nanoTime() - start) / 1e9;
         Optional<String> kafka = cluster.kafkaBootstrap();
         Optional<String> registry = cluster.registryUrls();
@@ -185,8 +189,12 @@ public final class LocalClusterCommand implements Callable<Integer> {
             description = "Shut the brokers down cleanly. Their data is kept.",
             footer = {"", "Example:", "  lograft local stop"})
     int stop(@Mixin ClusterOptions place) throws IOException, InterruptedException {
-        List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
+        LocalCluster cluster = LocalCluster.open(place.directory, place.port());
         CliContext context = CliContext.of(spec);
+        List<Integer> stopped;
+        try (var _ = WaitNotice.of(context.err(), "waiting for the brokers to stop")) {
+            stopped = cluster.stop(TIMEOUT);
+        }
         context.print(CliCommandResult.of(
                 new Stopped(stopped),
                 stopped.isEmpty() ? "No broker was running." : Amount.of(stopped.size(), "broker") + " stopped."));
@@ -231,9 +239,11 @@ public final class LocalClusterCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         LocalCluster cluster = LocalCluster.open(place.directory, place.port());
-        cluster.restart(brokerId, TIMEOUT);
-        long tookMs = (System.nanoTime() - start) / 1_000_000;
         CliContext context = CliContext.of(spec);
+        try (var _ = WaitNotice.of(context.err(), "waiting for broker " + brokerId + " to restart")) {
+            cluster.restart(brokerId, TIMEOUT);
+        }
+        long tookMs = (System.nanoTime() - start) / 1_000_000;
         context.print(CliCommandResult.of(
                 new Restarted(brokerId, tookMs),
                 String.format(

@@ -7,6 +7,8 @@ import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.WaitNotice;
+import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,7 +75,13 @@ final class LogRepairCommand implements Callable<Integer> {
                 if (names.isEmpty()) {
                     throw new CliFailure(CliFailure.USAGE, path + " has no log that a broker would open");
                 }
-                return repair(directory, names);
+                AtomicInteger checkedCount = new AtomicInteger();
+                try (var _ = WaitNotice.of(
+                        CliContext.of(spec).err(),
+                        "checking",
+                        () -> checkedCount.get() + " of " + Amount.of(names.size(), "log"))) {
+                    return repair(directory, names, checkedCount);
+                }
             }
         } catch (LogDirectory.InUseException running) {
             throw new CliFailure("STORAGE_ERROR", running.getMessage() + "; stop the broker first");
@@ -96,7 +105,8 @@ final class LogRepairCommand implements Callable<Integer> {
         }
     }
 
-    private static CliCommandResult repair(LogDirectory directory, List<TopicPartition> names) {
+    private static CliCommandResult repair(
+            LogDirectory directory, List<TopicPartition> names, AtomicInteger checkedCount) {
         List<RepairedLog> repaired = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (TopicPartition name : names) {
@@ -116,6 +126,7 @@ final class LogRepairCommand implements Callable<Integer> {
             } catch (IOException failed) {
                 failures.add(name + " cannot be repaired: " + DiskFault.describe(failed));
             }
+            checkedCount.incrementAndGet();
         }
         List<String> lines =
                 repaired.stream().flatMap(log -> describe(log).lines()).toList();

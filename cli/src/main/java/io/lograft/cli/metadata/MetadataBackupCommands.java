@@ -7,6 +7,7 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Main;
 import io.lograft.cli.OwnerOnlyFileWriter;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.broker.MetadataQuorumRestorer;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -117,15 +119,18 @@ final class MetadataBackupCommands {
         @Override
         public final Integer call() throws IOException {
             CliContext context = CliContext.of(spec);
-            MetadataQuorumRestorer.Restored founded = MetadataQuorumRestorer.restore(
-                    new MetadataQuorumRestorer.Request(
-                            backup(),
-                            Optional.ofNullable(configFile),
-                            sets,
-                            !isMeant,
-                            ignoresRemoteStorage,
-                            ignoresNewerCopies),
-                    context.environment());
+            MetadataQuorumRestorer.Restored founded;
+            try (var _ = WaitNotice.of(context.err(), "reading the metadata and what was uploaded since")) {
+                founded = MetadataQuorumRestorer.restore(
+                        new MetadataQuorumRestorer.Request(
+                                backup(),
+                                Optional.ofNullable(configFile),
+                                sets,
+                                !isMeant,
+                                ignoresRemoteStorage,
+                                ignoresNewerCopies),
+                        context.environment());
+            }
             context.print(CliCommandResult.of(
                     new Restored(
                             isMeant,
@@ -303,13 +308,19 @@ final class MetadataBackupCommands {
                     || !conflicts.withUnknownLogs().isEmpty();
             int elected = 0;
             List<TopicPartition> left = new ArrayList<>();
-            for (String topic : waitingTopics(admin)) {
-                for (LeaderElection election : admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN)) {
-                    if (election.isHeld()) {
-                        elected++;
-                    } else if (election.leader() < 0) {
-                        left.add(new TopicPartition(topic, election.partition()));
+            List<String> topics = waitingTopics(admin);
+            AtomicInteger done = new AtomicInteger();
+            try (var _ = WaitNotice.of(
+                    context.err(), "electing leaders", () -> done.get() + " of " + Amount.of(topics.size(), "topic"))) {
+                for (String topic : topics) {
+                    for (LeaderElection election : admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN)) {
+                        if (election.isHeld()) {
+                            elected++;
+                        } else if (election.leader() < 0) {
+                            left.add(new TopicPartition(topic, election.partition()));
+                        }
                     }
+                    done.incrementAndGet();
                 }
             }
             record Resumed(int elected, List<String> offline) {}

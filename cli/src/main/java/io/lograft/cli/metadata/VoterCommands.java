@@ -5,6 +5,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -58,7 +60,7 @@ final class VoterCommands {
             String what = doing + " voter " + id;
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             Deadline deadline = new Deadline(timeout);
-            awaitController(admin, timeout.compareTo(CONTROLLER_WAIT) < 0 ? timeout : CONTROLLER_WAIT);
+            awaitController(context, admin, timeout.compareTo(CONTROLLER_WAIT) < 0 ? timeout : CONTROLLER_WAIT);
             AtomicReference<String> lastReason = new AtomicReference<>("");
             return deadline.retrying(
                     () -> await(context, what, change.apply(id, deadline.remaining()), deadline), refused -> {
@@ -74,12 +76,19 @@ final class VoterCommands {
         }
 
         /** Waits for a controller, with a shorter timeout so that a quorum without a majority fails early. */
-        private static void awaitController(Admin admin, Duration atMost) throws InterruptedException {
-            if (!new Deadline(atMost).until(() -> admin.describeCluster().controllerId() >= 0, PAUSE_MS)) {
-                throw new CliFailure(
-                        "CONTROLLER_UNAVAILABLE",
-                        "there has been no controller for " + atMost.toSeconds() + " s, and nothing was changed; a"
-                                + " majority of the voters must run");
+        private static void awaitController(CliContext context, Admin admin, Duration atMost)
+                throws InterruptedException {
+            BooleanSupplier hasController = () -> admin.describeCluster().controllerId() >= 0;
+            if (hasController.getAsBoolean()) {
+                return;
+            }
+            try (var _ = WaitNotice.of(context.err(), "waiting for a controller to be elected")) {
+                if (!new Deadline(atMost).until(hasController, PAUSE_MS)) {
+                    throw new CliFailure(
+                            "CONTROLLER_UNAVAILABLE",
+                            "there has been no controller for " + atMost.toSeconds() + " s, and nothing was changed; a"
+                                    + " majority of the voters must run");
+                }
             }
         }
 
@@ -139,10 +148,14 @@ final class VoterCommands {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
-            QuorumDescription.Change change = id == null
-                    ? cluster.admin().transferMetadataLeadership(timeout)
-                    : cluster.admin().transferMetadataLeadership(id, timeout);
-            return CliCommandResult.of(change, "the controller is broker " + change.leaderId());
+            try (var _ = WaitNotice.of(
+                    context.err(),
+                    "waiting for " + (id == null ? "another voter" : "broker " + id) + " to become the controller")) {
+                QuorumDescription.Change change = id == null
+                        ? cluster.admin().transferMetadataLeadership(timeout)
+                        : cluster.admin().transferMetadataLeadership(id, timeout);
+                return CliCommandResult.of(change, "the controller is broker " + change.leaderId());
+            }
         }
     }
 

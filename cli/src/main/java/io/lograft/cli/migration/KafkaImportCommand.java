@@ -4,6 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -34,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -108,7 +110,7 @@ final class KafkaImportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CliContext context = CliContext.of(spec);
-        try (KafkaImportSource source = KafkaImportSource.open(directories);
+        try (KafkaImportSource source = open(context);
                 Lograft cluster = context.connect()) {
             KafkaImportReport report = new KafkaImportReport(context);
             List<TopicImporter> topics = importers(cluster, chosen(source));
@@ -125,12 +127,10 @@ final class KafkaImportCommand implements Callable<Integer> {
                                 + " --incomplete");
             }
             if (!isDryRun) {
-                awaitVersion(cluster);
+                awaitVersion(context, cluster);
             }
             Map<String, String> defaults = retentionDefaults(cluster, report);
-            for (TopicImporter topic : topics) {
-                topic.compare(defaults);
-            }
+            forEachTopic(context, "comparing with this cluster", topics, topic -> topic.compare(defaults));
             noteSettings(source, topics, report);
             List<String> losses = checkRetention(topics, defaults, report);
             if (isDryRun) {
@@ -146,28 +146,52 @@ final class KafkaImportCommand implements Callable<Integer> {
             if (isDryRun) {
                 return 0;
             }
-            for (TopicImporter topic : topics) {
-                topic.create(replicationFactor);
-            }
+            forEachTopic(context, "creating", topics, topic -> topic.create(replicationFactor));
             write(cluster, topics, report);
             GroupOffsetImporter groups = new GroupOffsetImporter(cluster);
-            groups(source, topics).forEach((group, offsets) -> report.group(groups.run(group, offsets)));
+            try (var _ = WaitNotice.of(context.err(), "importing the offsets of the groups")) {
+                groups(source, topics).forEach((group, offsets) -> report.group(groups.run(group, offsets)));
+            }
             report.print();
             return report.isComplete() ? 0 : 1;
         }
     }
 
+    private KafkaImportSource open(CliContext context) throws IOException {
+        try (var _ = WaitNotice.of(context.err(), "reading the log directories")) {
+            return KafkaImportSource.open(directories);
+        }
+    }
+
+    private interface TopicStep {
+        void run(TopicImporter topic) throws IOException, InterruptedException;
+    }
+
+    private static void forEachTopic(CliContext context, String activity, List<TopicImporter> topics, TopicStep step)
+            throws IOException, InterruptedException {
+        AtomicInteger done = new AtomicInteger();
+        try (var _ =
+                WaitNotice.of(context.err(), activity, () -> done.get() + " of " + Amount.of(topics.size(), "topic"))) {
+            for (TopicImporter topic : topics) {
+                step.run(topic);
+                done.incrementAndGet();
+            }
+        }
+    }
+
     /** Waits for the required metadata version, which a new cluster reaches shortly after its start. */
-    private static void awaitVersion(Lograft cluster) throws InterruptedException {
-        if (!new Deadline(VERSION_WAIT)
-                .until(
-                        () -> Feature.KAFKA_IMPORT.isSupportedAt(
-                                cluster.admin().describeCluster().metadataVersion()),
-                        VERSION_POLL_MS)) {
-            throw new LograftException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
-                            + " upgrade. Nothing was written");
+    private static void awaitVersion(CliContext context, Lograft cluster) throws InterruptedException {
+        try (var _ = WaitNotice.of(context.err(), "waiting for a metadata version that supports imports")) {
+            if (!new Deadline(VERSION_WAIT)
+                    .until(
+                            () -> Feature.KAFKA_IMPORT.isSupportedAt(
+                                    cluster.admin().describeCluster().metadataVersion()),
+                            VERSION_POLL_MS)) {
+                throw new LograftException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
+                                + " upgrade. Nothing was written");
+            }
         }
     }
 

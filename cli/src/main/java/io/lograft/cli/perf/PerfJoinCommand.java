@@ -4,15 +4,18 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import io.lograft.model.Amount;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -71,16 +74,20 @@ final class PerfJoinCommand implements Callable<Integer> {
     /** The times of all runs in milliseconds, the first run first. */
     private double[] measure(CliContext context, String topic) {
         double[] timesMs = new double[runs];
-        for (int run = 0; run < runs; run++) {
-            long startNs = System.nanoTime();
-            try (Lograft cluster = context.connectWithSdkTimeouts();
-                    Consumer consumer = cluster.consumer(topic + "-" + run)) {
-                consumer.subscribe(topic);
-                if (consumer.poll(FIRST_RECORD_MAX).isEmpty()) {
-                    throw new CliFailure(
-                            "REQUEST_TIMED_OUT", "no record within " + FIRST_RECORD_MAX.toSeconds() + " s");
+        AtomicInteger done = new AtomicInteger();
+        try (var _ = WaitNotice.of(context.err(), "perf join", () -> done.get() + " of " + Amount.of(runs, "run"))) {
+            for (int run = 0; run < runs; run++) {
+                long startNs = System.nanoTime();
+                try (Lograft cluster = context.connectWithSdkTimeouts();
+                        Consumer consumer = cluster.consumer(topic + "-" + run)) {
+                    consumer.subscribe(topic);
+                    if (consumer.poll(FIRST_RECORD_MAX).isEmpty()) {
+                        throw new CliFailure(
+                                "REQUEST_TIMED_OUT", "no record within " + FIRST_RECORD_MAX.toSeconds() + " s");
+                    }
+                    timesMs[run] = (System.nanoTime() - startNs) / 1e6;
                 }
-                timesMs[run] = (System.nanoTime() - startNs) / 1e6;
+                done.incrementAndGet();
             }
         }
         return timesMs;

@@ -2,6 +2,7 @@ package io.lograft.cli.probe;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +54,9 @@ public final class ProbeOptions {
                 listeners.isEmpty() ? EnumSet.allOf(ProbeListener.class) : EnumSet.copyOf(listeners),
                 httpAddressesById(),
                 context.security());
-        return Optional.of(ProbeRunner.run(cluster.admin(), settings));
+        try (var _ = WaitNotice.of(context.err(), "waiting for the probe's records to be written and read")) {
+            return Optional.of(ProbeRunner.run(cluster.admin(), settings));
+        }
     }
 
     private Map<Integer, String> httpAddressesById() {

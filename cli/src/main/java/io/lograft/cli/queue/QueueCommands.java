@@ -8,6 +8,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueDescription;
@@ -208,9 +209,12 @@ public final class QueueCommands extends ParentOnlyCommand {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             Set<Queues.LetterId> chosen = chosen();
-            Queues.Redriven redriven = letters == null
-                    ? cluster.queues().redrive(queue)
-                    : cluster.queues().redrive(queue, chosen);
+            Queues.Redriven redriven;
+            try (var _ = WaitNotice.of(context.err(), "redriving the dead letters of queue " + queue)) {
+                redriven = letters == null
+                        ? cluster.queues().redrive(queue)
+                        : cluster.queues().redrive(queue, chosen);
+            }
             record Redriven(String queue, @Json.Flat Queues.Redriven outcome) {}
             return CliCommandResult.of(
                     new Redriven(queue, redriven), QueueTextFormatter.redriven(redriven, chosen.size()));

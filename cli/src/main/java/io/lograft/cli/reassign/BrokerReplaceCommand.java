@@ -5,6 +5,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
@@ -63,7 +64,10 @@ public final class BrokerReplaceCommand extends BrokerRemovalSubcommand {
         }
         admin.balance().replace(oldId, newId, throttle);
         decommissioner.await("replace broker " + oldId);
-        ClusterDescription after = awaitLastSteps(admin, decommissioner, deadline);
+        ClusterDescription after;
+        try (var _ = WaitNotice.of(context.err(), "waiting for the last steps", () -> outlook(admin))) {
+            after = awaitLastSteps(admin, decommissioner, deadline);
+        }
         boolean isForgotten = BrokerDecommissioner.find(after, oldId).isEmpty();
         return CliCommandResult.of(
                 new Replaced(oldId, newId, decommissioner.movedCount(), isForgotten, after.voters()), out -> {
@@ -76,6 +80,14 @@ public final class BrokerReplaceCommand extends BrokerRemovalSubcommand {
                                     : "now stop broker " + oldId
                                             + ", on its machine: lograft broker stop; the cluster then forgets it");
                 });
+    }
+
+    private String outlook(Admin admin) {
+        return admin.balance()
+                .status()
+                .broker(oldId)
+                .map(old -> "broker " + oldId + " " + old.outlook())
+                .orElse("");
     }
 
     /**

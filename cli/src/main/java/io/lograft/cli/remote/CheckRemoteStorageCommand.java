@@ -6,6 +6,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.StorageCheck;
 import io.lograft.model.ErrorCode;
@@ -25,7 +26,10 @@ import picocli.CommandLine.Command;
 final class CheckRemoteStorageCommand extends ConnectedCommand {
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
-        StorageCheck check = cluster.admin().storage().check();
+        StorageCheck check;
+        try (var _ = WaitNotice.of(context.err(), "waiting for each broker to try remote storage")) {
+            check = cluster.admin().storage().check();
+        }
         return CliCommandResult.of(RemoteStorageJson.check(check), table(check)).then(() -> {
             if (!check.downBrokers().isEmpty()) {
                 context.err()

@@ -7,7 +7,9 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.StorageAdmin;
 import io.lograft.client.StorageStatus;
@@ -15,6 +17,7 @@ import io.lograft.client.StorageVerification;
 import io.lograft.model.Amount;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,16 +67,15 @@ final class VerifyRemoteStorageCommand extends ConnectedCommand {
         long totalBytes = status.topics().stream()
                 .mapToLong(StorageStatus.Topic::remoteBytes)
                 .sum();
-        try (ProgressPrinter progress = ProgressPrinter.ofBytes("verifying", totalBytes, context.err())) {
+        AtomicReference<String> detail = new AtomicReference<>("about " + totalBytes + " bytes");
+        try (ProgressPrinter bar = ProgressPrinter.ofBytes("verifying", totalBytes, context.err());
+                var _ = Terminal.isStderrTerminal() ? null : WaitNotice.of(context.err(), "verifying", detail::get)) {
             return storage.verify(
                     topic, isQuick ? StorageVerification.Depth.QUICK : StorageVerification.Depth.FULL, sofar -> {
                         long total = Math.max(totalBytes, sofar.sizeBytes());
                         String problems = Amount.of(sofar.problemCount(), "problem");
-                        progress.show(
-                                sofar.sizeBytes(),
-                                total,
-                                problems,
-                                "verifying: " + sofar.sizeBytes() + " of about " + total + " bytes, " + problems);
+                        bar.show(sofar.sizeBytes(), total, problems, null);
+                        detail.set(sofar.sizeBytes() + " of about " + total + " bytes, " + problems);
                     });
         }
     }

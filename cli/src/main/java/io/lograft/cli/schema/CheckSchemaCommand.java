@@ -5,8 +5,10 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
+import io.lograft.model.SchemaDefinition;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -50,10 +52,14 @@ final class CheckSchemaCommand extends ConnectedCommand {
             throw new CliFailure(CliFailure.USAGE, "give either --topic or --schema-version");
         }
         SchemaAdmin schemas = cluster.admin().schemas();
-        SchemaAdmin.Compatibility compatibility = topic == null
-                ? schemas.check(subject, schema.read(), version)
-                : schemas.checkAgainstTopic(subject, schema.read(), topic);
+        SchemaDefinition definition = schema.read();
         String other = topic == null ? subject : "the records of " + topic;
+        SchemaAdmin.Compatibility compatibility;
+        try (var _ = WaitNotice.of(context.err(), "checking the schema against " + other)) {
+            compatibility = topic == null
+                    ? schemas.check(subject, definition, version)
+                    : schemas.checkAgainstTopic(subject, definition, topic);
+        }
         Checked checked =
                 new Checked(subject, compatibility.isCompatible(), compatibility.reasons(), compatibility.warnings());
         return CliCommandResult.of(checked, out -> {

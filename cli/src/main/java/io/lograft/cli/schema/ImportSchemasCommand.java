@@ -10,6 +10,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.DurationConverter;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.SchemaAdmin;
@@ -84,11 +85,16 @@ final class ImportSchemasCommand extends ConnectedCommand {
         }
         SchemaAdmin schemas = cluster.admin().schemas();
         if (logDirectory != null) {
-            return shown(store(OfflineSchemaRegistryReader.read(logDirectory, isIncomplete), schemas));
+            try (var _ = WaitNotice.of(context.err(), "importing the schemas in " + logDirectory)) {
+                return shown(store(OfflineSchemaRegistryReader.read(logDirectory, isIncomplete), schemas));
+            }
         }
         ExternalSchemaRegistryReader source = new ExternalSchemaRegistryReader(registry());
         try {
-            CliCommandResult first = shown(copy(source, schemas));
+            CliCommandResult first;
+            try (var _ = WaitNotice.of(context.err(), "reading the other registry, and importing its schemas")) {
+                first = shown(copy(source, schemas));
+            }
             if (!isFollowing) {
                 return first;
             }

@@ -10,6 +10,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -62,7 +63,8 @@ final class InferSchemaCommand extends ConnectedCommand {
                 .isolation(Isolation.COMMITTED)
                 .offsetReset(OffsetReset.EARLIEST)
                 .build();
-        try (Consumer consumer = cluster.consumer(options)) {
+        try (Consumer consumer = cluster.consumer(options);
+                var _ = WaitNotice.of(context.err(), "reading a sample of " + topic)) {
             readSample(consumer);
         }
         if (values == 0) {

@@ -3,7 +3,9 @@ package io.lograft.cli.schema;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
+import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -25,7 +27,11 @@ final class RegisterSchemaCommand extends ConnectedCommand {
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
-        SchemaVersion added = cluster.admin().schemas().register(schema.subject(), schema.read());
+        SchemaDefinition definition = schema.read();
+        SchemaVersion added;
+        try (var _ = WaitNotice.of(context.err(), "waiting for the schema registry")) {
+            added = cluster.admin().schemas().register(schema.subject(), definition);
+        }
         return CliCommandResult.of(
                 SchemaListCommands.VersionRow.of(added),
                 "the schema is version " + added.version() + " of " + added.subject() + ", with the id " + added.id());

@@ -5,6 +5,8 @@ import io.lograft.access.StoredPassword;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.WaitNotice;
+import io.lograft.model.Amount;
 import io.lograft.model.SettingsText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -59,20 +62,25 @@ final class ImportUsersCommand extends SecuritySubcommand {
                 stored(StoredPassword.class).stream().map(StoredPassword::user).collect(Collectors.toSet());
         List<BlockedUser> blocked = stored(BlockedUser.class);
         Imported result = new Imported(isDryRun, new ArrayList<>(), new ArrayList<>());
-        passwords.forEach((user, password) -> {
-            if (known.contains(user)) {
-                result.skipped().add(new Skipped(user, "has a password already"));
-            } else if (blocked.contains(new BlockedUser(user))) {
-                result.skipped().add(new Skipped(user, "is blocked"));
-            } else if (isSuperUser(user)) {
-                result.skipped().add(new Skipped(user, "is a super user here. Use \"lograft security user add\"."));
-            } else {
-                if (!isDryRun) {
-                    access().setPassword(user, password);
+        AtomicInteger done = new AtomicInteger();
+        try (var _ = WaitNotice.of(
+                context.err(), "importing", () -> done.get() + " of " + Amount.of(passwords.size(), "user"))) {
+            passwords.forEach((user, password) -> {
+                if (known.contains(user)) {
+                    result.skipped().add(new Skipped(user, "has a password already"));
+                } else if (blocked.contains(new BlockedUser(user))) {
+                    result.skipped().add(new Skipped(user, "is blocked"));
+                } else if (isSuperUser(user)) {
+                    result.skipped().add(new Skipped(user, "is a super user here. Use \"lograft security user add\"."));
+                } else {
+                    if (!isDryRun) {
+                        access().setPassword(user, password);
+                    }
+                    result.added().add(user);
                 }
-                result.added().add(user);
-            }
-        });
+                done.incrementAndGet();
+            });
+        }
         context.print(CliCommandResult.of(result, out -> {
             result.added().forEach(user -> out.println((isDryRun ? "would add: " : "added: ") + user));
             result.skipped().forEach(each -> out.println("skipped: " + each.user() + " " + each.reason()));

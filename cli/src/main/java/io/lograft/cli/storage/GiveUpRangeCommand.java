@@ -5,6 +5,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.ConfirmationOptions;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations.GiveUpMode;
@@ -82,7 +83,7 @@ final class GiveUpRangeCommand extends ConnectedCommand {
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (confirmation.isDryRun() || confirmation.needsConfirmation()) {
-            GiveUpResult plan = giveUp(cluster, GiveUpMode.DRY_RUN);
+            GiveUpResult plan = giveUp(context, cluster, GiveUpMode.DRY_RUN);
             String preview = (plan.usedCopies().isEmpty() ? "would give up " : "would fill ") + describe(plan);
             if (confirmation.isDryRun()) {
                 return CliCommandResult.of(json(plan, false), out -> {
@@ -96,14 +97,15 @@ final class GiveUpRangeCommand extends ConnectedCommand {
                 return CliCommandResult.of(json(plan, false), "nothing was changed");
             }
         }
-        GiveUpResult result = giveUp(cluster, isForced ? GiveUpMode.FORCED : GiveUpMode.SAFE);
+        GiveUpResult result = giveUp(context, cluster, isForced ? GiveUpMode.FORCED : GiveUpMode.SAFE);
         String done = (result.usedCopies().isEmpty() ? "gave up " : "filled ") + describe(result);
         return CliCommandResult.of(json(result, true), out -> done.lines().forEach(out::println));
     }
 
-    private GiveUpResult giveUp(Lograft cluster, GiveUpMode mode) {
+    private GiveUpResult giveUp(CliContext context, Lograft cluster, GiveUpMode mode) {
         TopicPartition partition = CliContext.partition(topic, number);
-        try {
+        try (var _ = WaitNotice.of(
+                context.err(), "waiting for the leader of " + partition + " to look for copies of the range")) {
             return cluster.admin().operations().giveUpRange(partition, offsets.first(), offsets.last() + 1, mode);
         } catch (LograftException refused) {
             throw refused.code() == ErrorCode.UNSAFE_CHANGE

@@ -25,6 +25,7 @@ public final class RetryingTopicCreator {
     private final Admin admin;
     private final NewTopic topic;
     private boolean mayBeCreated;
+    private volatile String stage = "";
 
     public RetryingTopicCreator(Admin admin, NewTopic topic) {
         this.admin = admin;
@@ -34,6 +35,11 @@ public final class RetryingTopicCreator {
     /** Creates the topic, and retries after timeouts. An unreachable cluster fails at once. */
     public TopicListing create() throws InterruptedException {
         return new Deadline(TIMEOUT).retrying(this::attempt, RetryingTopicCreator::isUndecided);
+    }
+
+    /** Returns what the creation waits for, if that is known. Any thread may call it. */
+    String stage() {
+        return stage;
     }
 
     private TopicListing attempt() {
@@ -47,6 +53,7 @@ public final class RetryingTopicCreator {
                         .orElseThrow(() -> failed);
             }
             mayBeCreated |= isUndecided(failed);
+            stage = failed.getMessage();
             throw failed;
         }
     }
@@ -60,6 +67,7 @@ public final class RetryingTopicCreator {
         if (created.partitionCount() <= PARTITIONS_AT_ONCE) {
             return Optional.empty();
         }
+        stage = "waiting for the leaders of " + created.partitionCount() + " partitions";
         List<TopicPartition> partitions = IntStream.range(0, created.partitionCount())
                 .mapToObj(number -> new TopicPartition(created.name(), number))
                 .toList();

@@ -9,6 +9,7 @@ import io.lograft.cli.CliSettingsPrinter;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -92,8 +93,14 @@ public final class TopicCommand extends ParentOnlyCommand {
                         "topic " + name + " exists already");
             }
             RetryingTopicCreator creation = new RetryingTopicCreator(cluster.admin(), newTopic());
-            TopicListing created = creation.create();
-            creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
+            TopicListing created;
+            // Kafka's tool, which has its own credentials, prints nothing while it waits.
+            try (var _ = context.credentialsOverride().isPresent()
+                    ? null
+                    : WaitNotice.of(context.err(), "creating topic " + name, creation::stage)) {
+                created = creation.create();
+                creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
+            }
             CliSettingsPrinter.noteSeconds(context, configs);
             return CliCommandResult.of(
                             new TopicJson.Created(TopicJson.Listed.of(created), true),

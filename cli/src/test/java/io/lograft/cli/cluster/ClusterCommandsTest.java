@@ -61,7 +61,7 @@ class ClusterCommandsTest {
         assertThat(run("topic", "create", "orders", "-p", "3")).isZero();
         assertThat(out).isEqualTo("created topic orders with 3 partitions of 1 replica\n");
         assertThat(run("topic", "create", "orders")).isEqualTo(1);
-        assertThat(err).isEqualTo("error: TOPIC_ALREADY_EXISTS: it exists\n");
+        assertThat(err).endsWith("error: TOPIC_ALREADY_EXISTS: it exists\n");
         assertThat(run("--output", "json", "topic", "list")).isZero();
         assertThat(out).contains("\"name\":\"orders\"").contains("\"partitionCount\":3");
         assertThat(run("topic", "describe", "orders")).isZero();

@@ -76,7 +76,7 @@ class FirstCommandsTest {
                 .run(Operator.WAIT, (asAnyUser + "bin/lograft " + line + " " + shut.resolve("file")).split(" ", -1));
 
         assertThat(result.status()).isOne();
-        assertThat(result.err())
+        assertThat(result.errWithout("reading the metadata"))
                 .startsWith("error: ")
                 .contains("permission denied", shut.toString())
                 .hasLineCount(1);

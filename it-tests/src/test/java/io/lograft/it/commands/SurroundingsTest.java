@@ -92,7 +92,7 @@ class SurroundingsTest {
 
         Shell.Result stopped = run("L broker stop -c größe/broker.properties > /dev/full");
         assertThat(stopped.status()).isEqualTo(1);
-        assertThat(stopped.err())
+        assertThat(stopped.errWithout("waiting for "))
                 .startsWith("error: OUTPUT: cannot write the output: ")
                 .hasLineCount(1);
         assertThat(run("L broker stop -c größe/broker.properties").err())

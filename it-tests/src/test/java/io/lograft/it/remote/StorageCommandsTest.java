@@ -134,7 +134,10 @@ class StorageCommandsTest {
         for (String verb : List.of("check", "verify")) {
             Shell.Result failed = operator.tries("storage " + verb);
             assertThat(failed.status()).isEqualTo(1);
-            assertThat(failed.err()).hasLineCount(1).containsPattern(cause).doesNotContain("hunter22");
+            assertThat(failed.errWithout("waiting for ", "verifying: "))
+                    .hasLineCount(1)
+                    .containsPattern(cause)
+                    .doesNotContain("hunter22");
         }
 
         Files.writeString(keys, right);
