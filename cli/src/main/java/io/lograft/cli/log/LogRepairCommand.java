@@ -154,6 +154,6 @@ final class LogRepairCommand implements Callable<Integer> {
                         .map(range -> "\n  still damaged: offsets " + range.firstOffset() + " to " + range.lastOffset())
                         .collect(Collectors.joining())
                 + "\n  if it has no leader once the broker runs: lograft topic elect-leader " + log.topic()
-                + " --partition " + log.partition() + " --unclean";
+                + ":" + log.partition() + " --unclean";
     }
 }

@@ -52,7 +52,7 @@ class GiveUpRangeTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =
             new org.apache.kafka.common.TopicPartition("orders", 0);
-    private static final String GIVE_UP = "partition give-up-range orders 0 --offsets 1-1";
+    private static final String GIVE_UP = "partition give-up-range orders:0 --offsets 1-1";
     private static final Duration POLL = Duration.ofMillis(200);
 
     @RegisterExtension
@@ -143,7 +143,7 @@ class GiveUpRangeTest {
         operator.sees(
                 "consume orders --from-beginning --timeout-ms 8000", "(?s)^first\n.*cannot be read.*offsets 1 to 1");
         operator.sees("cluster health", "2 replicas are damaged.*no intact copy");
-        operator.sees("partition explain orders 0", GIVE_UP);
+        operator.sees("partition explain orders:0", GIVE_UP);
         operator.sees("topic describe orders", "(?s) damaged.*partition 0 is damaged at its leader");
         try (HttpClient http = HttpClient.newHttpClient()) {
             URI records =

@@ -111,9 +111,9 @@ class ScrubRepairTest {
                             ReassignmentOptions.unlimited());
         }
         operator.sees("cluster health", "damaged.*orders-0 on broker " + holder + " at offset 1");
-        operator.sees("partition explain orders 0", "give-up-range orders 0 --offsets 1-1");
+        operator.sees("partition explain orders:0", "give-up-range orders:0 --offsets 1-1");
 
-        operator.runs("topic delete-records orders --partition 0 --before 2");
+        operator.runs("topic delete-records orders:0 --before 2");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Eventually.holds(
                     PATIENCE,

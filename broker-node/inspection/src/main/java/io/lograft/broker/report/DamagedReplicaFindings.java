@@ -82,7 +82,7 @@ final class DamagedReplicaFindings {
     }
 
     private static String arguments(DamagedReplica one) {
-        return one.partition().topic() + " " + one.partition().partition();
+        return one.partition().topic() + ":" + one.partition().partition();
     }
 
     private static String location(DamagedReplica one) {

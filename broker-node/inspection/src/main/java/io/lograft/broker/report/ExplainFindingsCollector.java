@@ -67,7 +67,7 @@ public record ExplainFindingsCollector(Admin admin) {
                 .map(finding -> new Finding(
                         "reads " + partition + ", which "
                                 + explained(finding, ofCluster).what(),
-                        "lograft partition explain " + partition.topic() + " " + partition.partition(),
+                        "lograft partition explain " + partition.topic() + ":" + partition.partition(),
                         List.of(partition)))
                 .toList();
     }

@@ -224,7 +224,7 @@ final class GroupFindings {
             TopicPartition first = silent.get(0);
             findings.add(new Finding(
                     "cannot be checked in " + Amount.some(silent) + ", whose leaders do not answer",
-                    "lograft partition explain " + first.topic() + " " + first.partition(),
+                    "lograft partition explain " + first.topic() + ":" + first.partition(),
                     silent));
         }
     }

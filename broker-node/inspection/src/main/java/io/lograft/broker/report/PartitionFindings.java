@@ -83,7 +83,7 @@ final class PartitionFindings {
         List<Integer> restarted = partition.doubtful().stream()
                 .filter(id -> !awaited.contains(id))
                 .toList();
-        String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + " --partition "
+        String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + ":"
                 + partition.number() + " --unclean";
         Finding finding;
         if (!partition.missingLogs().isEmpty()) {

@@ -100,7 +100,7 @@ class PartitionFindingsTest {
                 .asString()
                 .contains("has no leader")
                 .contains("it waits for broker 3, which had all acknowledged records -> start broker 3;")
-                .contains("elect-leader orders --partition 2 --unclean");
+                .contains("elect-leader orders:2 --unclean");
     }
 
     @Test
@@ -111,7 +111,7 @@ class PartitionFindingsTest {
                 .isEqualTo(
                         "has no leader: broker 1 has restarted, and waits for broker 3 to lead or report its log, but"
                                 + " only for leader.election.wait.ms if the reports so far suffice -> start broker 3; only if that"
-                                + " is impossible, accept a possible loss: lograft topic elect-leader orders --partition 2 --unclean");
+                                + " is impossible, accept a possible loss: lograft topic elect-leader orders:2 --unclean");
         assertThat(explained(offline(List.of(), List.of(3))).getFirst()).contains("it waits for broker 3,");
         assertThat(explained(offline(List.of(), List.of(1))).getFirst()).doesNotContain("start broker");
 

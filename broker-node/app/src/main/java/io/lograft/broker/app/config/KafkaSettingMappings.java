@@ -107,7 +107,7 @@ final class KafkaSettingMappings {
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
             missing(
-                    "\"lograft topic elect-leader NAME --partition P --unclean\" does that as a last resort",
+                    "\"lograft topic elect-leader TOPIC:PARTITION --unclean\" does that as a last resort",
                     Set.of("false"),
                     "unclean.leader.election.enable"),
             missing(

@@ -26,7 +26,7 @@ public final class LogReadFailures {
                 ? withRange
                         .withCode(ErrorCode.RECORDS_DAMAGED)
                         .withAdvice("to continue without these records, run: lograft partition give-up-range "
-                                + partition.topic() + " " + partition.partition() + " --offsets " + range.startOffset()
+                                + partition.topic() + ":" + partition.partition() + " --offsets " + range.startOffset()
                                 + "-" + (range.endOffset() - 1))
                 : withRange;
     }
