@@ -10,10 +10,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Formats the text tables of {@code storage status}: brokers, tiered topics, partitions and deleted topics. Pure. */
 record RemoteStorageTableFormatter(StorageStatus status, Instant now) {
     private static final String NONE = "-";
+
+    /** The last upload of a deleted topic begins at once, so after this time it is probably stuck. */
+    private static final Duration LAST_UPLOAD_OVERDUE = Duration.ofMinutes(15);
 
     TextTable brokers() {
         TextTable table = new TextTable("BROKER", "URL", "STATE", "LAST-FAILURE");
@@ -114,15 +118,32 @@ record RemoteStorageTableFormatter(StorageStatus status, Instant now) {
         return table;
     }
 
-    /** A sentence for each deleted topic that still takes room on the brokers. */
+    /** Returns the notes about the deleted topics that still take room on the brokers. */
     List<String> waitingLogs() {
         return status.deletedTopics().stream()
                 .filter(topic -> !topic.brokersWithLogs().isEmpty())
-                .map(topic -> "the logs of the deleted topic " + topic.name() + " stay on broker "
-                        + TextTable.numbers(topic.brokersWithLogs())
-                        + " until its last records are in the store; to give it up and free the disks, run: lograft topic purge "
-                        + topic.name() + " --id " + topic.id())
+                .flatMap(this::notesOfWaitingLogs)
                 .toList();
+    }
+
+    private Stream<String> notesOfWaitingLogs(StorageStatus.DeletedTopic topic) {
+        String logs = "the logs of the deleted topic " + topic.name() + " stay on broker "
+                + TextTable.numbers(topic.brokersWithLogs());
+        if (topic.restorableUntil().isEmpty()) {
+            return Stream.of(logs + " until its deletion is complete");
+        }
+        String arguments = topic.name() + " --id " + topic.id();
+        String restore =
+                logs + " until its last records are uploaded; you can restore it at once with: lograft topic restore "
+                        + arguments;
+        if (Duration.between(topic.deleted(), now).compareTo(LAST_UPLOAD_OVERDUE) < 0) {
+            return Stream.of(restore);
+        }
+        return Stream.of(
+                restore,
+                "topic " + topic.name() + " was deleted " + ago(topic.deleted())
+                        + ", so check the store and these brokers; if you need their disks sooner, this deletes all its"
+                        + " records for good: lograft topic purge " + arguments);
     }
 
     private static Object ofLeader(StorageStatus.Partition partition, Function<StorageStatus.Leader, Object> cell) {
