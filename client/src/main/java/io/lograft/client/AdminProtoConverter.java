@@ -90,7 +90,8 @@ final class AdminProtoConverter {
                         .map(AdminProtoConverter::replica)
                         .toList(),
                 PartitionWaitReason.named(partition.getWaitReason()),
-                partition.getMissingLogsList());
+                partition.getMissingLogsList(),
+                partition.getIsUncleanEpochLossless());
     }
 
     private static TopicDescription.Reassignment reassignment(PartitionReassignment reassignment) {

@@ -58,6 +58,8 @@ public record TopicDescription(
      * @param replicaStates of the replicas whose brokers answered, by their ids; empty where they were not asked
      * @param waitReason what the election or the ISR waits for; empty if neither waits, or the broker is older than 0.8.0
      * @param missingLogs the replicas whose brokers have not found their logs, which count again if they return
+     * @param isUncleanEpochLossless true if the last unclean epoch appears to stem from a restore that lost nothing. The
+     *     broker infers that, so use it only for display
      */
     public record Partition(
             int number,
@@ -73,7 +75,42 @@ public record TopicDescription(
             Optional<Reassignment> reassignment,
             List<Replica> replicaStates,
             Optional<PartitionWaitReason> waitReason,
-            List<Integer> missingLogs) {
+            List<Integer> missingLogs,
+            boolean isUncleanEpochLossless) {
+        /** Creates a partition whose unclean epoch, if it has one, may have lost records. */
+        public Partition(
+                int number,
+                int leader,
+                int leaderEpoch,
+                int partitionEpoch,
+                List<Integer> replicas,
+                List<Integer> isr,
+                List<Integer> eligible,
+                List<Integer> doubtful,
+                int lastUncleanEpoch,
+                Optional<Log> log,
+                Optional<Reassignment> reassignment,
+                List<Replica> replicaStates,
+                Optional<PartitionWaitReason> waitReason,
+                List<Integer> missingLogs) {
+            this(
+                    number,
+                    leader,
+                    leaderEpoch,
+                    partitionEpoch,
+                    replicas,
+                    isr,
+                    eligible,
+                    doubtful,
+                    lastUncleanEpoch,
+                    log,
+                    reassignment,
+                    replicaStates,
+                    waitReason,
+                    missingLogs,
+                    false);
+        }
+
         /** Creates a partition without a reason to wait, and without missing logs. */
         public Partition(
                 int number,

@@ -129,7 +129,9 @@ public final class ClusterJson {
     public static String state(TopicDescription.Partition partition, List<ClusterFinding> findings) {
         String health = PartitionStateWords.of(
                 findings.stream().map(ClusterFinding::kind).toList());
-        String unclean = partition.lastUncleanEpoch() < 0 ? "" : ", unclean epoch " + partition.lastUncleanEpoch();
+        String unclean = partition.lastUncleanEpoch() < 0 || partition.isUncleanEpochLossless()
+                ? ""
+                : ", unclean epoch " + partition.lastUncleanEpoch();
         String moving = partition
                 .reassignment()
                 .map(move -> ", moves to "

@@ -8,6 +8,7 @@ import io.lograft.metadata.control.PartitionWaitTracker;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.LosslessRestoreEpoch;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -90,7 +91,10 @@ public final class ClusterMetadataProtoEncoder {
         return description;
     }
 
-    /** Adds what the partitions wait for. That depends on the brokers too, so a watch of the topic would miss changes. */
+    /**
+     * Adds what the partitions wait for, and which unclean epochs lost nothing. That depends on the brokers and the
+     * uploads too, so a watch of the topic would miss changes.
+     */
     static TopicDescription topicWithWaits(ClusterImage image, TopicImage topic) {
         TopicDescription.Builder description = topic(topic);
         for (PartitionImage partition : topic.partitions()) {
@@ -99,6 +103,9 @@ public final class ClusterMetadataProtoEncoder {
                             .getPartitionsBuilder(partition.partition())
                             .setWaitReason(reason.name()));
         }
+        LosslessRestoreEpoch.partitionsOf(image, topic)
+                .forEach(partition ->
+                        description.getPartitionsBuilder(partition.partition()).setIsUncleanEpochLossless(true));
         return description.build();
     }
 

@@ -12,11 +12,15 @@ import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.LosslessRestoreEpoch;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreTopicResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +79,60 @@ final class SealedTopicTest {
                 .isEqualTo(marker);
         broker.dropDisk();
         assertAllComesBackAs("orders");
+    }
+
+    @Test
+    void theUncleanEpochOfARestoreWithoutLossIsRecognizedUntilThereIsARealOne() {
+        writeATail();
+        broker.sealTopic();
+        broker.pass(3_000);
+        broker.dropDisk();
+        assertAllComesBackAs("orders");
+        assertThat(partitionsWithLosslessEpoch()).hasSize(1);
+        beginEpoch(PartitionImage::lastUncleanEpoch);
+        assertThat(partitionsWithLosslessEpoch()).hasSize(1);
+
+        beginEpoch(before -> before.leaderEpoch() + 1);
+        assertThat(partitionsWithLosslessEpoch()).as("while that leader leads").isEmpty();
+        broker.write(20);
+        broker.pass(120_000);
+        assertThat(broker.pointer().extent().endOffset()).isGreaterThan(6);
+        beginEpoch(PartitionImage::lastUncleanEpoch);
+        assertThat(partitionsWithLosslessEpoch())
+                .as("once its records are uploaded")
+                .isEmpty();
+    }
+
+    @Test
+    void theUncleanEpochOfARestoreWithLossStays() {
+        writeATail();
+        broker.deleteTopic();
+        broker.pass(3_000);
+
+        assertThat(restoreAs("orders").getIsComplete()).isFalse();
+        assertThat(partitionsWithLosslessEpoch()).isEmpty();
+    }
+
+    private List<PartitionImage> partitionsWithLosslessEpoch() {
+        return LosslessRestoreEpoch.partitionsOf(
+                broker.image(), broker.image().topic("orders").orElseThrow());
+    }
+
+    private void beginEpoch(ToIntFunction<PartitionImage> lastUncleanEpoch) {
+        PartitionImage before = broker.image().partition(ORDERS).orElseThrow();
+        int epoch = before.leaderEpoch() + 1;
+        broker.apply(List.of(new MetadataRecord.PartitionRecord(
+                ORDERS,
+                before.replicas(),
+                before.isr(),
+                List.of(),
+                List.of(),
+                before.leader(),
+                epoch,
+                epoch,
+                lastUncleanEpoch.applyAsInt(before),
+                Optional.empty())));
+        broker.settle();
     }
 
     @ParameterizedTest
