@@ -51,7 +51,7 @@ final class IcebergTableWorker {
         try (Lograft cluster = context.connect();
                 TableWorkerContext setup = TableWorkerContext.of(job, context, cluster);
                 TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job, setup.firstTopics());
-                TableBackfillProgress progress = new TableBackfillProgress(context.err())) {
+                TableBackfillProgress progress = new TableBackfillProgress(context.err(), System::nanoTime)) {
             IcebergTableWorker worker = new IcebergTableWorker(setup, group);
             context.gracefulExit().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
             return worker.work(progress);

@@ -5,20 +5,37 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /**
- * Prints the progress of the initial copy (backfill) of topics' existing records into Iceberg tables. Owned by: the CLI
- * command's thread.
+ * Prints the progress of the initial copy (backfill) of topics' existing records into Iceberg tables. Records that are
+ * read again after a failure do not lower it. If a change of the tables would lower the percentage, that is left out
+ * until it has caught up. Owned by: the CLI command's thread.
  */
 final class TableBackfillProgress implements AutoCloseable {
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
 
     private final PrintStream err;
+    private final LongSupplier clockNs;
 
     /** Null while there is no backfill. */
     private ProgressPrinter progress;
 
     private long lineAtNs;
+
+    /** The newest count. */
+    private Count reached = Count.NONE;
+
+    /** The count with the highest percentage so far, which the bar shows. */
+    private Count peak = Count.NONE;
+
+    private record Count(long done, long total) {
+        static final Count NONE = new Count(0, 0);
+
+        long percent() {
+            return done * 100 / Math.max(1, total);
+        }
+    }
 
     /**
      * The backfill of one table.
@@ -29,8 +46,9 @@ final class TableBackfillProgress implements AutoCloseable {
      */
     record Backlog(long total, long unread, boolean isCommitted) {}
 
-    TableBackfillProgress(PrintStream err) {
+    TableBackfillProgress(PrintStream err, LongSupplier clockNs) {
         this.err = err;
+        this.clockNs = clockNs;
     }
 
     void show(Collection<Backlog> tables) {
@@ -41,7 +59,7 @@ final class TableBackfillProgress implements AutoCloseable {
             // Decoding, writing and the commit may still fail.
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = clockNs.getAsLong();
         if (progress == null && done < total) {
             progress = ProgressPrinter.ofRecords("backfill", total, err);
             lineAtNs = nowNs;
@@ -49,10 +67,14 @@ final class TableBackfillProgress implements AutoCloseable {
         if (progress == null) {
             return;
         }
+        // A smaller total means that a table has moved to another worker, and its records with it.
+        reached = new Count(total < reached.total() ? done : Math.max(done, reached.done()), total);
+        boolean isBehind = reached.percent() < peak.percent();
+        peak = isBehind ? peak : reached;
+        String counts = String.format(Locale.ROOT, "%,d of %,d records", reached.done(), total);
+        String line = "backfill: " + counts + (isBehind ? "" : " (" + reached.percent() + " %)");
         boolean hasLine = done == total || nowNs - lineAtNs >= 0;
-        String line = String.format(
-                Locale.ROOT, "backfill: %,d of %,d records (%d %%)", done, total, done * 100 / Math.max(1, total));
-        progress.show(done, total, "", hasLine ? line : null);
+        progress.show(peak.done(), peak.total(), isBehind ? counts : "", hasLine ? line : null);
         lineAtNs = hasLine ? nowNs + LINE_INTERVAL.toNanos() : lineAtNs;
         if (done == total) {
             close();
@@ -64,6 +86,8 @@ final class TableBackfillProgress implements AutoCloseable {
         if (progress != null) {
             progress.close();
             progress = null;
+            reached = Count.NONE;
+            peak = Count.NONE;
         }
     }
 }
