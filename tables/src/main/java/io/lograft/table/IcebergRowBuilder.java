@@ -8,6 +8,7 @@ import io.lograft.table.column.TableColumns;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import io.lograft.table.column.UnpairedSurrogates;
+import io.lograft.table.column.UnusableTableException;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -86,7 +87,7 @@ final class IcebergRowBuilder {
         columns = table.columns();
         for (Types.NestedField column : IcebergMetadataColumns.SCHEMA.columns()) {
             if (columns.schema().findField(column.name()) == null) {
-                throw new IllegalStateException("the table's column " + column.name() + " was dropped or renamed");
+                throw new UnusableTableException("the table's column " + column.name() + " was dropped or renamed");
             }
         }
         for (Types.NestedField column :
@@ -94,7 +95,7 @@ final class IcebergRowBuilder {
             // Parquet cannot write an empty group.
             if (column.type() instanceof Types.StructType struct
                     && struct.fields().isEmpty()) {
-                throw new IllegalStateException("all fields of the table's column "
+                throw new UnusableTableException("all fields of the table's column "
                         + columns.schema().findColumnName(column.fieldId()) + " were dropped; drop that column too");
             }
         }

@@ -6,7 +6,6 @@ import io.lograft.cli.table.IcebergTableStatus.State;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
-import io.lograft.table.column.UnusableTableOptionException;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -149,7 +148,7 @@ final class IcebergTableWriterTask implements Runnable {
             LOG.debug("a round of topic {} has failed", topic, failed);
             boolean isStarting = setup.start().roundFailed(topic, failed);
             startFailureCount += isStarting ? 1 : 0;
-            boolean isFinal = job.isUntilEnd() && failed instanceof UnusableTableOptionException;
+            boolean isFinal = setup.start().endsTable(failed);
             backOff(isFinal ? State.STOPPED : State.WAITING, TableFailureFormatter.of(failed));
         }
     }
@@ -278,7 +277,9 @@ final class IcebergTableWriterTask implements Runnable {
         TableBackfillTarget turnGoal = new TableBackfillTarget();
         turnGoal.update(topicState);
         if (backlog < 0) {
-            backlog = goal.left(source.marks());
+            // In this order, other threads never take the backlog for read before it is.
+            backlogLeft = goal.left(source.marks());
+            backlog = backlogLeft;
         }
         for (long checkedNs = startNs; ; ) {
             long nowNs = System.nanoTime();
@@ -410,8 +411,11 @@ final class IcebergTableWriterTask implements Runnable {
     }
 
     private void reportState(State state, String reason) {
-        boolean isFinal = state == State.STOPPED && job.isUntilEnd();
-        if (!reason.isEmpty() && !reason.equals(report.note().reason()) && !isFinal) {
+        // The command's error names the reason, but only once the other tables are done.
+        boolean endsCommand = state == State.STOPPED
+                && job.isUntilEnd()
+                && setup.firstTopics().size() == 1;
+        if (!reason.isEmpty() && !reason.equals(report.note().reason()) && !endsCommand) {
             setup.warnings().accept(topic + ": " + reason);
         }
         report = report.in(state, reason);

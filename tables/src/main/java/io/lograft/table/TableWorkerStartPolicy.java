@@ -4,6 +4,8 @@ import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
 import io.lograft.client.LograftException;
+import io.lograft.table.column.UnusableTableException;
+import io.lograft.table.column.UnusableTableOptionException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,6 +52,14 @@ final class TableWorkerStartPolicy {
                     isRefused ? "UNAUTHENTICATED" : "TABLE_STOPPED", topic + ": " + TableFailureFormatter.of(failure)));
         }
         return !isOverdue;
+    }
+
+    /** Returns true if a job must give up the table at once, because only the operator can cure this failure. */
+    boolean endsTable(Throwable failure) {
+        return isJob
+                && (failure instanceof UnusableTableOptionException
+                        || failure instanceof UnusableTableException
+                        || failure instanceof IcebergRowBuilder.UnusableSetup);
     }
 
     /** Returns why the worker must end, if it must. */

@@ -1,11 +1,13 @@
 package io.lograft.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.cli.Deadline;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import io.lograft.table.column.IcebergMetadataColumns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -18,6 +20,8 @@ final class TableWorkerStartPolicyTest {
     private long nowNs;
     private final TableWorkerStartPolicy start =
             new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), false);
+    private final TableWorkerStartPolicy job =
+            new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), true);
 
     @Test
     void theTimeoutCountsFromTheFirstFailure() {
@@ -32,9 +36,36 @@ final class TableWorkerStartPolicyTest {
     }
 
     @Test
+    void aForgottenSubjectEndsAJobButNoService() throws Exception {
+        TableRig rig = new TableRig().avroFields("{'name':'id','type':'int'}").plain("{'id':8}");
+
+        Throwable failure = catchThrowable(rig::commit);
+
+        assertThat(failure).hasMessageContaining("--subject orders-value");
+        assertThat(job.endsTable(failure)).isTrue();
+        assertThat(start.endsTable(failure)).isFalse();
+        assertThat(job.endsTable(down)).isFalse();
+    }
+
+    @Test
+    void aDroppedColumnEndsAJob() throws Exception {
+        TableRig rig = new TableRig();
+        rig.plain("a").commit();
+        rig.lake
+                .table()
+                .updateSchema()
+                .deleteColumn(IcebergMetadataColumns.EPOCH)
+                .commit();
+
+        Throwable failure = catchThrowable(rig.plain("b")::commit);
+
+        assertThat(failure).hasMessageContaining("was dropped or renamed");
+        assertThat(job.endsTable(failure)).isTrue();
+    }
+
+    @Test
     void afterTheTimeoutAJobCountsTheFailuresOfEachTable() {
-        TableWorkerStartPolicy job =
-                new TableWorkerStartPolicy(() -> new Deadline(Duration.ofNanos(10), () -> nowNs), true);
+
         assertThat(job.roundFailed("t", down)).isTrue();
 
         nowNs = 10;

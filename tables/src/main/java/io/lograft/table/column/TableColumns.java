@@ -233,7 +233,7 @@ public final class TableColumns {
                     .forEach((id, json) ->
                             links.put(Integer.valueOf(id), decode(Integer.parseInt(id), json.getAsJsonObject())));
         } catch (RuntimeException unreadable) {
-            throw new IllegalStateException("the table's property " + PROPERTY + " cannot be read", unreadable);
+            throw new UnusableTableException("the table's property " + PROPERTY + " cannot be read", unreadable);
         }
         return links;
     }

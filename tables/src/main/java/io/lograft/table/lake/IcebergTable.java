@@ -1,6 +1,7 @@
 package io.lograft.table.lake;
 
 import io.lograft.table.column.TableColumns;
+import io.lograft.table.column.UnusableTableException;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
@@ -114,12 +115,12 @@ public final class IcebergTable {
                 .or(() -> isEmpty(table)
                         ? Optional.of(IcebergCommittedOffsets.ofNewTable(origin).encoded())
                         : Optional.empty())
-                .orElseThrow(() -> new IllegalStateException(
+                .orElseThrow(() -> new UnusableTableException(
                         "the table has rows, but no worker has written it; choose another destination"));
         try {
             return IcebergCommittedOffsets.decode(text);
         } catch (RuntimeException unreadable) {
-            throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
+            throw new UnusableTableException("the table's " + POSITION + " cannot be read", unreadable);
         }
     }
 
@@ -137,7 +138,7 @@ public final class IcebergTable {
                     && other.sequenceNumber() > current.sequenceNumber()
                     && other.summary() != null
                     && other.summary().containsKey(POSITION)) {
-                throw new IllegalStateException(
+                throw new UnusableTableException(
                         "the table was rolled back to a snapshot whose offsets are no longer known;" + " make snapshot "
                                 + other.snapshotId() + " or a later one current");
             }

@@ -2,6 +2,7 @@ package io.lograft.table.lake;
 
 import io.lograft.cli.table.TablePartitionField;
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.UnusableTableException;
 import io.lograft.table.column.UnusableTableOptionException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -55,7 +56,7 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
             if (column == null) {
                 update.addColumn(needed.name(), needed.type(), needed.doc());
             } else if (needed.type().isPrimitiveType() && !column.type().equals(needed.type())) {
-                throw new IllegalStateException(
+                throw new UnusableTableException(
                         "the table's column " + column.name() + " must have the type " + needed.type());
             }
         }
@@ -68,7 +69,7 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
     private static void requireOptional(Schema schema, Type.NestedType type) {
         for (Types.NestedField column : type.isMapType() ? List.of(type.fields().getLast()) : type.fields()) {
             if (column.isRequired()) {
-                throw new IllegalStateException("the table's column " + schema.findColumnName(column.fieldId())
+                throw new UnusableTableException("the table's column " + schema.findColumnName(column.fieldId())
                         + " is NOT NULL, but the rows of tombstones and errors have nulls; make it optional");
             }
             if (column.type().isNestedType()) {
