@@ -4,12 +4,14 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.client.Lograft;
 import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.lake.IcebergThreadPool;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -54,45 +56,59 @@ final class IcebergTableWorker {
                 TableBackfillProgress progress = new TableBackfillProgress(context.err(), System::nanoTime)) {
             IcebergTableWorker worker = new IcebergTableWorker(setup, group);
             context.gracefulExit().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
-            return worker.work(progress);
+            return worker.work(progress, context.err());
         }
     }
 
-    private CliCommandResult work(TableBackfillProgress progress) {
+    private CliCommandResult work(TableBackfillProgress progress, PrintStream err) {
         try {
             // A job must not depend on a member that may be dead, so it writes all its topics. The commit fences it.
             if (job.isUntilEnd()) {
                 setup.memory().divideAmong(setup.firstTopics().size());
                 setup.firstTopics().forEach(this::start);
             }
-            while (!(isEnding()
-                    && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
-                Set<String> assigned = group.poll(TURN);
-                setup.start().fatalFailure().ifPresent(failure -> {
-                    throw failure;
-                });
-                if (isSignalled) {
-                    tasks().forEach(IcebergTableWriterTask::stop);
-                } else if (!job.isUntilEnd()) {
-                    applyAssignment(assigned);
-                }
-                running.forEach((topic, one) -> {
-                    if (assigned.contains(topic)) {
-                        group.publish(topic, one.task().report());
-                    }
-                });
-                progress.show(backlogs());
+            while (!isOver() && !isFinishing()) {
+                turn(progress);
             }
-            progress.show(backlogs());
-            publishLastReports();
+            try (var _ = WaitNotice.of(err, "waiting for the last commits, the maintenance and the tables' status")) {
+                while (!isOver()) {
+                    turn(progress);
+                }
+                progress.show(backlogs());
+                publishLastReports();
+            }
             return result();
         } finally {
             tasks().forEach(IcebergTableWriterTask::stop);
         }
     }
 
-    private boolean isEnding() {
-        return isSignalled || job.isUntilEnd();
+    private void turn(TableBackfillProgress progress) {
+        Set<String> assigned = group.poll(TURN);
+        setup.start().fatalFailure().ifPresent(failure -> {
+            throw failure;
+        });
+        if (isSignalled) {
+            tasks().forEach(IcebergTableWriterTask::stop);
+        } else if (!job.isUntilEnd()) {
+            applyAssignment(assigned);
+        }
+        running.forEach((topic, one) -> {
+            if (assigned.contains(topic)) {
+                group.publish(topic, one.task().report());
+            }
+        });
+        progress.show(backlogs());
+    }
+
+    /** Returns true if nothing more is read, so that the backfill shows no further progress. */
+    private boolean isFinishing() {
+        return isSignalled || (job.isUntilEnd() && tasks().stream().allMatch(IcebergTableWriterTask::hasEndedReading));
+    }
+
+    private boolean isOver() {
+        return (isSignalled || job.isUntilEnd())
+                && running.values().stream().noneMatch(one -> one.thread().isAlive());
     }
 
     /** Starts and stops tasks to match the assignment. A task that has failed is kept, with its reason. */

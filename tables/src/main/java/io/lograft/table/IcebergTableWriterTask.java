@@ -115,6 +115,11 @@ final class IcebergTableWriterTask implements Runnable {
         return new TableBackfillProgress.Backlog(Math.max(0, backlog), backlogLeft, isAtEnd);
     }
 
+    /** Returns true if the backlog has been read, or the task is ending without it. */
+    boolean hasEndedReading() {
+        return isStopping() || (backlog >= 0 && backlogLeft == 0);
+    }
+
     /** Returns true once the table has received all records that were committed when this task began. */
     boolean isAtEnd() {
         return isAtEnd;
