@@ -149,11 +149,13 @@ record BackupRestoreWiring(
                 RestoreBucketLister.retrying(remote.callsOn(work), loop::delay),
                 loop,
                 new SecureRandom()::nextLong);
+        CoordinatorOffsetRestorer offsets =
+                new CoordinatorOffsetRestorer(coordinators.shareGroups(), parts.peers(), context);
         ClusterRestore cluster = new ClusterRestore(
                 context,
                 config.url(),
                 parts.config().storage().log().cleanup(),
-                new CoordinatorOffsetRestorer(coordinators.shareGroups(), parts.peers(), context),
+                offsets,
                 (saved, jumpCount) -> CompletableFuture.runAsync(
                         () -> SchemaRegistryBackupAdapter.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {
@@ -162,7 +164,7 @@ record BackupRestoreWiring(
             remote.tasks().start(new RestoreVerificationTask(context));
         }
         return new RestoreServiceApi(
-                new TopicRestore(context),
+                new TopicRestore(context, offsets),
                 cluster,
                 new UserAclQuotaChangeService(parts.session()::submit),
                 parts.topicCommands());

@@ -23,7 +23,6 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.DeletionHold;
@@ -80,13 +79,6 @@ final class DesiredReplicaStateFactory {
                 ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
                 : RestoreHoldConfig.NONE;
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
-        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
-                .filter(mirror -> !mirror.keepsRecords())
-                .isPresent()) {
-            // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
-            settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
-            settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
-        }
         LogConfig ofBroker = layers.override(ProducedRecordSettingTable.PRODUCER_EXPIRY)
                 .map(defaults.log()::withProducerExpiry)
                 .orElse(defaults.log());
@@ -95,6 +87,12 @@ final class DesiredReplicaStateFactory {
                 image,
                 new PartitionId(topic.id(), partition.partition()),
                 defaults);
+        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
+                .filter(mirror -> !mirror.keepsRecords())
+                .isPresent()) {
+            // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
+            log = log.withCleanup(log.cleanup().withRetentionSuspended());
+        }
         // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
         if (!topic.internal()) {
             log = log.withCleanup(log.cleanup().heldBy(image.deletionGate()));

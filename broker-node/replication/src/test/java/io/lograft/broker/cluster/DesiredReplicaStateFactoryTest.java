@@ -14,9 +14,13 @@ import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -66,6 +70,31 @@ class DesiredReplicaStateFactoryTest {
         return DesiredReplicaStateFactory.spec(
                         image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
                 .log();
+    }
+
+    @Test
+    void aMirrorSuspendsTheRetentionWithoutChangingTheValuesThatAreSaved() {
+        FuzzedMetadata cluster = new FuzzedMetadata();
+        cluster.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        TopicId id = new TopicId(1, 1);
+        Mirror mirror = new Mirror(
+                "old",
+                new Mirror.Source("source:9092", "", "source"),
+                Mirror.Selection.ALL,
+                0,
+                false,
+                Mirror.State.RUNNING);
+        cluster.submit(new MetadataCommand.AlterMirror(new MirrorChange.Define(mirror)));
+        cluster.submit(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
+                TopicLink.of(id, "old", new TopicLink.Origin(id, List.of("source"))),
+                new MetadataCommand.CreateTopic(
+                        id, "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false))));
+
+        CleanupConfig cleanup =
+                logOf(cluster.image(), cluster.image().topic(id).orElseThrow()).cleanup();
+
+        assertThat(cleanup.retention()).isEqualTo(new RetentionConfig(-1, -1));
+        assertThat(cleanup.configuredRetention()).isEqualTo(BROKER.cleanup().retention());
     }
 
     /** Its last manifest saves the retention, and a cluster's restore gives that to the topic. */

@@ -13,6 +13,8 @@ import java.util.Set;
  *
  * @param deletes true if old segments are deleted ({@code cleanup.policy} contains "delete")
  * @param compacts true if only the last record of each key is kept ({@code cleanup.policy} contains "compact")
+ * @param retention the limits that apply now
+ * @param configuredRetention the limits of the settings, which a backup saves. They differ while a mirror suspends them
  * @param gate what the metadata holds back, such as everything while deletions are paused. The policy still decides what
  *     clients may do
  */
@@ -22,7 +24,8 @@ public record CleanupConfig(
         RetentionConfig retention,
         CompactionConfig compaction,
         MirrorHoldConfig hold,
-        DeletionGate gate) {
+        DeletionGate gate,
+        RetentionConfig configuredRetention) {
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
@@ -30,19 +33,26 @@ public record CleanupConfig(
 
     /** Creates a policy that holds no record. */
     public CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
-        this(deletes, compacts, retention, compaction, MirrorHoldConfig.NONE, DeletionGate.OPEN);
+        this(deletes, compacts, retention, compaction, MirrorHoldConfig.NONE, DeletionGate.OPEN, retention);
     }
 
     public CleanupConfig with(MirrorHoldConfig other) {
-        return new CleanupConfig(deletes, compacts, retention, compaction, other, gate);
+        return new CleanupConfig(deletes, compacts, retention, compaction, other, gate, configuredRetention);
     }
 
     public CleanupConfig heldBy(DeletionHold.Reason reason) {
-        return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.with(reason));
+        return new CleanupConfig(
+                deletes, compacts, retention, compaction, hold, gate.with(reason), configuredRetention);
     }
 
     public CleanupConfig heldBy(DeletionGate other) {
-        return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.and(other));
+        return new CleanupConfig(deletes, compacts, retention, compaction, hold, gate.and(other), configuredRetention);
+    }
+
+    /** Returns this policy for a log whose start follows that of a mirror's source instead. */
+    public CleanupConfig withRetentionSuspended() {
+        return new CleanupConfig(
+                deletes, compacts, new RetentionConfig(-1, -1), compaction, hold, gate, configuredRetention);
     }
 
     public boolean allows(Deletion deletion) {
@@ -66,16 +76,18 @@ public record CleanupConfig(
 
     CleanupConfig withLayer(Map<String, String> layer) {
         Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(layer);
+        RetentionConfig limits = new RetentionConfig(
+                RetentionSettingTable.RETENTION_MS.ofTopic(layer).orElse(retention.ms()),
+                RetentionSettingTable.RETENTION_BYTES.ofTopic(layer).orElse(retention.bytes()));
         return new CleanupConfig(
                 policy.map(words -> words.contains(RetentionSettingTable.DELETE))
                         .orElse(deletes),
                 policy.map(words -> words.contains(RetentionSettingTable.COMPACT))
                         .orElse(compacts),
-                new RetentionConfig(
-                        RetentionSettingTable.RETENTION_MS.ofTopic(layer).orElse(retention.ms()),
-                        RetentionSettingTable.RETENTION_BYTES.ofTopic(layer).orElse(retention.bytes())),
+                limits,
                 compaction.withLayer(layer),
                 hold,
-                gate);
+                gate,
+                limits);
     }
 }

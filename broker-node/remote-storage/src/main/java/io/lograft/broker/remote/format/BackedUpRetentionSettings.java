@@ -23,10 +23,10 @@ public final class BackedUpRetentionSettings {
     private static final List<Map.Entry<Setting<Long>, ToLongFunction<CleanupConfig>>> LIMITS = List.of(
             Map.entry(
                     RetentionSettingTable.RETENTION_MS,
-                    cleanup -> cleanup.retention().ms()),
+                    cleanup -> cleanup.configuredRetention().ms()),
             Map.entry(
                     RetentionSettingTable.RETENTION_BYTES,
-                    cleanup -> cleanup.retention().bytes()),
+                    cleanup -> cleanup.configuredRetention().bytes()),
             Map.entry(
                     RetentionSettingTable.CLEANER_LAG_MIN,
                     cleanup -> cleanup.compaction().lagMinMs()),

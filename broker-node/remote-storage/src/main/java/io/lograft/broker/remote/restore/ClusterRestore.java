@@ -57,6 +57,9 @@ public final class ClusterRestore {
     private final CleanupConfig cleanup;
     private final TaskQueue runs;
 
+    /** What the running restore does. Owned by: the loop. */
+    private String step = "";
+
     /** {@code ownUrl} is this broker's {@code remote.storage.url}, and {@code cleanup} its default for topics. */
     public ClusterRestore(
             RestoreContext context,
@@ -77,11 +80,18 @@ public final class ClusterRestore {
         return runs.supply(() -> restore(request, access));
     }
 
+    /** Returns what this broker's restore does now, as a phrase for the operator; empty if it runs none. */
+    public CompletableFuture<String> step() {
+        return CompletableFuture.supplyAsync(() -> isRunning() ? step : "", context.loop());
+    }
+
     private RestoreClusterResponse restore(RestoreClusterRequest request, Access access) {
+        step = "reading the backup";
         String source = sourceOf(request, context.currentImage());
         RestoreClusterResponse report =
                 isRestored(image()) ? handleAlreadyRestored(request, source) : attempt(request, source, access);
         if (request.getExecute()) {
+            step = "saving this cluster's first backup";
             saveFirstBackup(report);
         }
         return report;
@@ -91,7 +101,7 @@ public final class ClusterRestore {
         ClusterRestoreAttempt attempt = new ClusterRestoreAttempt(
                 context,
                 LoadedClusterBackup.read(context.bucket(), source),
-                new ClusterRestoreAttempt.Targets(schemas, access, offsets),
+                new ClusterRestoreAttempt.Targets(schemas, access, offsets, now -> step = now),
                 cleanup,
                 request.getTakeOver());
         if (request.getExecute()) {

@@ -21,6 +21,7 @@ import io.lograft.metadata.control.OffsetGapPlanner;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
 import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -44,8 +45,12 @@ final class ClusterRestoreAttempt {
     /** An interruption costs the work on so many partitions or groups at most. */
     private static final int BATCH_SIZE = 64;
 
-    /** The parts of this cluster that take what the metadata's commands do not restore. */
-    record Targets(ClusterRestore.Schemas schemas, ClusterRestore.Access access, GroupOffsetRestorer offsets) {}
+    /** The parts of this cluster that take what the metadata's commands do not restore, and hear of each step. */
+    record Targets(
+            ClusterRestore.Schemas schemas,
+            ClusterRestore.Access access,
+            GroupOffsetRestorer offsets,
+            Consumer<String> progress) {}
 
     /** The offsets of one group or queue. */
     private record Offsets(String name, boolean isQueue, List<BackedUpGroupOffset> offsets) {}
@@ -73,6 +78,9 @@ final class ClusterRestoreAttempt {
         this.context = context;
         this.backup = backup;
         this.targets = targets;
+        targets.progress()
+                .accept("finding the records of "
+                        + Amount.of(backup.image().topics().size(), "topic") + " in remote storage");
         RestorableRemoteLogFinder finder = RestorableRemoteLogFinder.in(backup, context);
         HeldRecordRecovery heldRecords =
                 new HeldRecordRecovery(context.bucket(), backup.point().content());
@@ -105,6 +113,7 @@ final class ClusterRestoreAttempt {
      */
     void execute() {
         isExecuted = true;
+        targets.progress().accept("restoring schemas, settings and users");
         scheduleVerification();
         int jumpCount = claimJumpCount();
         restoreSchemas(jumpCount);
@@ -176,6 +185,7 @@ final class ClusterRestoreAttempt {
                 .filter(log -> lacksPointer(log.id()))
                 .toList();
         inBatches(
+                "adopting the records of partitions",
                 logs,
                 batch -> adopt(Task.each(batch, RestoreBucketLister.CONCURRENCY, copier::of).stream()
                         .flatMap(Optional::stream)
@@ -205,8 +215,11 @@ final class ClusterRestoreAttempt {
         List<DeletedTopicRecord> deleted = missing(plan.deletedTopics(), jumpCount);
         List<DeletedTopicRecord> existing = missing(plan.topics(), jumpCount);
         submitInParts(deleted, part -> new RestoreStep.Adopt(List.of(), part));
-        existing.forEach(
-                topic -> submit(new RestoreStep.Create(topic, context.random().getAsLong())));
+        inBatches(
+                "creating topics",
+                existing,
+                batch -> batch.forEach(topic ->
+                        submit(new RestoreStep.Create(topic, context.random().getAsLong()))));
     }
 
     private List<DeletedTopicRecord> missing(List<ClusterRestorePlan.PlannedTopic> topics, int jumpCount) {
@@ -225,7 +238,7 @@ final class ClusterRestoreAttempt {
         List<Offsets> all = new ArrayList<>();
         offsets.groups().forEach((group, saved) -> all.add(new Offsets(group, false, saved)));
         offsets.queues().forEach((queue, saved) -> all.add(new Offsets(queue, true, saved)));
-        inBatches(all, batch -> {
+        inBatches("restoring the offsets of groups and queues", all, batch -> {
             var refusals = Task.each(batch, RestoreBucketLister.CONCURRENCY, this::tryToRestore);
             for (int i = 0; i < batch.size(); i++) {
                 if (refusals.get(i).isPresent()) {
@@ -292,8 +305,9 @@ final class ClusterRestoreAttempt {
         context.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Finish(origin)));
     }
 
-    private <T> void inBatches(List<T> items, Consumer<List<T>> work) {
+    private <T> void inBatches(String activity, List<T> items, Consumer<List<T>> work) {
         for (int from = 0; from < items.size() && isUnfinished(); from += BATCH_SIZE) {
+            targets.progress().accept(activity + ", " + from + " of " + items.size());
             work.accept(items.subList(from, Math.min(items.size(), from + BATCH_SIZE)));
         }
     }

@@ -138,6 +138,14 @@ record LoadedClusterBackup(
         return image().remote().origin().map(origin -> schemasClusterId);
     }
 
+    List<BackedUpGroupOffset> groupOffsets() {
+        return point.content().map(RestorePoint::groups).orElseGet(groups::offsets);
+    }
+
+    List<BackedUpGroupOffset> queueOffsets() {
+        return point.content().map(RestorePoint::queues).orElseGet(queues::offsets);
+    }
+
     /** When the newest offsets were saved; 0 if there are none. */
     long offsetsMs() {
         return Math.max(point.timeMs(), Math.max(groups.timeMs(), queues.timeMs()));
@@ -145,10 +153,7 @@ record LoadedClusterBackup(
 
     /** How far each partition is known to have come. For one without uploads, that may be far beyond its restored end. */
     ToLongFunction<PartitionId> reachedOffsets() {
-        Map<PartitionId, Long> read = Stream.concat(
-                        point.content().stream().flatMap(saved -> Stream.of(saved.groups(), saved.queues())),
-                        Stream.of(groups.offsets(), queues.offsets()))
-                .flatMap(List::stream)
+        Map<PartitionId, Long> read = Stream.concat(groupOffsets().stream(), queueOffsets().stream())
                 .filter(saved -> saved.offset() <= PLAUSIBLE_OFFSET_MAX)
                 .collect(Collectors.toMap(BackedUpGroupOffset::partition, BackedUpGroupOffset::offset, Math::max));
         return id -> Math.max(

@@ -6,15 +6,20 @@ import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.legacy.LegacyOffsetRestorePlan;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes the offsets at which groups and queues resume after a cluster restore. Pure. */
@@ -42,6 +47,7 @@ final class OffsetRestorePlan {
                                 new LegacyOffsetRestorePlan(
                                         backup.image(), backup.groups(), backup.queues(), topics, extents),
                                 skipped));
+        nameWhatWaits(backup);
         for (String group : groups.keySet()) {
             if (queues.remove(group) != null) {
                 notes.add("queue " + group + " is not restored, because a consumer group has its name");
@@ -88,6 +94,32 @@ final class OffsetRestorePlan {
         queues.putAll(restorable(ofQueues));
         atRisk.addAll(stages.atRisk());
         notes.addAll(stages.notes());
+    }
+
+    /** An offset needs its topic. A queue comes back without it, because its name, settings and workers must. */
+    private void nameWhatWaits(LoadedClusterBackup backup) {
+        backup.queueOffsets().forEach(saved -> queues.putIfAbsent(saved.group(), List.of()));
+        SortedMap<TopicId, SortedSet<String>> readers = new TreeMap<>();
+        Stream.concat(backup.groupOffsets().stream(), backup.queueOffsets().stream())
+                .filter(saved -> !extents.containsKey(saved.partition()))
+                .forEach(saved -> readers.computeIfAbsent(saved.partition().topic(), first -> new TreeSet<>())
+                        .add(TopicNameAndConfigValidator.abbreviate(saved.group())));
+        backup.image().remote().deletedTopics().forEach((id, deleted) -> {
+            if (!deleted.isPurging()) {
+                SortedSet<String> names = readers.remove(id);
+                notes.add("topic " + deleted.topic().name()
+                        + " is deleted in the backup, and stays so. To bring it back"
+                        + (names == null ? "" : " with the offsets of " + String.join(", ", names))
+                        + ", run: lograft topic restore " + deleted.topic().name() + " --id " + id);
+            }
+        });
+        SortedSet<String> others =
+                readers.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+        if (!others.isEmpty()) {
+            notes.add(
+                    "these groups and queues have offsets in partitions that no longer exist, which are not restored: "
+                            + String.join(", ", others));
+        }
     }
 
     private SortedMap<String, List<BackedUpGroupOffset>> restorable(List<BackedUpGroupOffset> offsets) {

@@ -39,12 +39,16 @@ final class PostBackupTopicRecovery {
             Optional<TopicImage> known = image.topic(log.id().topic());
             if (RestoreMetadataCommandHandler.isNew(image, log.id().topic())) {
                 MetadataCommand.CreateTopic create = creation(image, log.id().topic(), saved, notes);
-                image = decided(image, create, "topic " + create.name(), notes);
+                image = decided(
+                        image, RestoreMetadataCommandHandler.recover(image, create), "topic " + create.name(), notes);
             } else if (known.isPresent() && known.get().partitions().size() < saved.partitionCount()) {
                 String name = known.get().name();
                 image = decided(
                         image,
-                        new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0),
+                        MetadataCommandDispatcher.decide(
+                                image,
+                                image.index() + 1,
+                                new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0)),
                         "the growth of topic " + name,
                         notes);
             }
@@ -86,8 +90,7 @@ final class PostBackupTopicRecovery {
     }
 
     private static ClusterImage decided(
-            ClusterImage image, MetadataCommand command, String what, Consumer<String> notes) {
-        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
+            ClusterImage image, MetadataCommandResult decision, String what, Consumer<String> notes) {
         notes.accept(what + " is newer than these metadata, and "
                 + (decision.reply().isOk()
                         ? "comes back from remote storage"

@@ -72,7 +72,7 @@ final class SkippedRecordReport {
             counts.forEach((topic, count) -> notes.add(kind + TopicNameAndConfigValidator.abbreviate(name) + " skips "
                     + Amount.of(count, "record") + " of " + nameOf(topic)
                     + (saved.remote().isRestorable(topic)
-                            ? ", which was deleted after the restore point; to read them, restore it and rewind there"
+                            ? ", which was deleted after the restore point; to read them, restore it"
                             : ", which remote storage no longer has")));
         });
     }

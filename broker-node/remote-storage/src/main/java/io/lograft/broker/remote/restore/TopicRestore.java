@@ -40,6 +40,9 @@ public final class TopicRestore {
     /** The topic is back by then, and its client must hear of that before it gives the attempt up. */
     private static final long WRITERS_WAIT_MS = 3_000;
 
+    /** As above. The offsets need the topic's leaders, which first catch up from remote storage. */
+    private static final long OFFSETS_WAIT_MS = 7_000;
+
     /** After a day, the leaders may have forgotten which records of a replaced topic were copied. */
     private static final long REPEATABLE_MS = 86_400_000;
 
@@ -52,8 +55,12 @@ public final class TopicRestore {
 
     private final RestoreContext context;
     private final TaskQueue requests;
+    private final GroupOffsetRestorer offsets;
+    private final TaskQueue offsetRestores;
 
-    public TopicRestore(RestoreContext context) {
+    public TopicRestore(RestoreContext context, GroupOffsetRestorer offsets) {
+        this.offsets = offsets;
+        this.offsetRestores = new TaskQueue(context.loop(), REQUESTS_MAX);
         this.context = context;
         this.requests = new TaskQueue(context.loop(), REQUESTS_MAX);
     }
@@ -146,8 +153,25 @@ public final class TopicRestore {
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return report.setIsComplete(true).build();
         }
+        image.remote().origin().ifPresent(origin -> report.addAllNotes(restoreInheritedOffsets(id, origin.source())));
         return report.mergeFrom(writersAtRisk(new RestoreOutputLossAnalyzer(before, id, topic.name())))
                 .build();
+    }
+
+    private List<String> restoreInheritedOffsets(TopicId id, String source) {
+        CompletableFuture<List<String>> notes =
+                offsetRestores.supply(() -> new InheritedOffsetRestore(context, offsets, id).run(source));
+        try {
+            return Task.awaitUpTo(OFFSETS_WAIT_MS, notes)
+                    ? await(notes)
+                    : List.of(
+                            "the offsets from before the cluster's restore are still being restored; before its groups and queues start,"
+                                    + " repeat the command with --id " + id);
+        } catch (ObjectStoreException | RequestFailedException unreadable) {
+            return List.of(
+                    "if the topic was deleted before the cluster's restore, its groups and queues have no offsets: "
+                            + unreadable.getMessage());
+        }
     }
 
     private RestoreTopicResponse writersAtRisk(RestoreOutputLossAnalyzer analyzer) {

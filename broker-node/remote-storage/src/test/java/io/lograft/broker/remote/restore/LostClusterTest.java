@@ -127,7 +127,7 @@ final class LostClusterTest {
                 if (refusals.containsKey(group)) {
                     throw new RequestFailedException(refusals.get(group), "it is refused");
                 }
-                offsets.put(group, saved.getFirst().offset());
+                offsets.put(group, saved.isEmpty() ? -1 : saved.getFirst().offset());
             }
 
             @Override
@@ -175,6 +175,34 @@ final class LostClusterTest {
 
     private MetadataCommand allocation() {
         return new MetadataCommand.AllocateProducerIds(new BrokerRef(RestoreRig.SELF, 1), 1_000);
+    }
+
+    @Test
+    void theQueueOfADeletedTopicComesBackAndItsOffsetsReturnWithTheTopic() {
+        original.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        original.pass(5_000);
+        second.store.objects.putAll(original.store.objects);
+
+        RestoreClusterResponse answer = run(from(URL));
+
+        assertThat(answer.getQueueCount()).isOne();
+        assertThat(offsets).isEqualTo(Map.of("queue jobs", -1L));
+        assertThat(answer.getNotesList())
+                .anyMatch(note ->
+                        note.contains("with the offsets of ahead, billing, jobs, run: lograft topic restore orders"));
+
+        RecordedOffsets coordinators = new RecordedOffsets();
+        TopicRestore topics = new TopicRestore(RestoreRig.context(second), coordinators);
+        var restored = RestoreRig.outcome(
+                second, topics.restore("orders", Optional.empty(), "", TopicRestore.NameConflict.REFUSE));
+
+        assertThat(coordinators.groups.get("billing"))
+                .extracting(BackedUpGroupOffset::offset)
+                .containsExactly(70L);
+        assertThat(coordinators.queues.get("jobs"))
+                .extracting(BackedUpGroupOffset::offset)
+                .containsExactly(80L);
+        assertThat(restored.getNotesList()).anyMatch(note -> note.endsWith("ahead, billing, jobs"));
     }
 
     @Test
@@ -1026,7 +1054,8 @@ final class LostClusterTest {
         assertThat(second.image().remote().isRestorable(ORDERS.topic())).isTrue();
         assertThat(second.image().remote().log(ORDERS).extent().endOffset()).isEqualTo(hasLaterUploads ? 170 : 150);
         assertThat(report.getNotesList())
-                .filteredOn(note -> note.contains("lograft topic restore orders --id " + ORDERS.topic()))
+                .filteredOn(note -> note.contains("later uploads")
+                        && note.endsWith("lograft topic restore orders --id " + ORDERS.topic()))
                 .hasSize(hasLaterUploads ? 1 : 0);
     }
 

@@ -142,7 +142,7 @@ final class PausedDeletionsTest {
 
         RestoreRig.outcome(
                 broker,
-                new TopicRestore(RestoreRig.context(broker))
+                new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
                         .purge(
                                 "orders",
                                 Optional.empty(),

@@ -430,7 +430,7 @@ final class RestoreHoldTest {
         broker().dropDisk();
         RestoreRig.outcome(
                 broker(),
-                new TopicRestore(RestoreRig.context(broker()))
+                new TopicRestore(RestoreRig.context(broker()), new RecordedOffsets())
                         .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.REFUSE));
         broker().cleanUpBy(expiring(false, 1_000, -1));
         broker().pass(10_000);
@@ -450,7 +450,9 @@ final class RestoreHoldTest {
         broker().pass(5_000);
 
         assertThat(restore())
-                .singleElement()
+                .hasSize(2)
+                .anyMatch(note -> note.contains("with the offsets of stage, run: lograft topic restore orders"))
+                .first()
                 .asString()
                 .contains("group stage skips 20 records of topic orders, which was deleted");
     }

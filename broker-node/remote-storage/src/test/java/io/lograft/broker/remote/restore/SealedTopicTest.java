@@ -12,8 +12,8 @@ import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.image.LosslessRestoreEpoch;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreTopicResponse;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A topic is deleted long before its next upload. Its delay is 20 seconds. */
 final class SealedTopicTest {
     private final TieredBroker broker = new TieredBroker("remote.storage.enable=true");
-    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker));
+    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker), new RecordedOffsets());
 
     private void writeATail() {
         broker.write(2);
@@ -94,13 +94,8 @@ final class SealedTopicTest {
 
         beginEpoch(before -> before.leaderEpoch() + 1);
         assertThat(partitionsWithLosslessEpoch()).as("while that leader leads").isEmpty();
-        broker.write(20);
-        broker.pass(120_000);
-        assertThat(broker.pointer().extent().endOffset()).isGreaterThan(6);
         beginEpoch(PartitionImage::lastUncleanEpoch);
-        assertThat(partitionsWithLosslessEpoch())
-                .as("once its records are uploaded")
-                .isEmpty();
+        assertThat(partitionsWithLosslessEpoch()).as("after the next election").isEmpty();
     }
 
     @Test
@@ -114,8 +109,10 @@ final class SealedTopicTest {
     }
 
     private List<PartitionImage> partitionsWithLosslessEpoch() {
-        return LosslessRestoreEpoch.partitionsOf(
-                broker.image(), broker.image().topic("orders").orElseThrow());
+        TopicImage topic = broker.image().topic("orders").orElseThrow();
+        return topic.partitions().stream()
+                .filter(partition -> topic.growth().isLossless(partition.lastUncleanEpoch()))
+                .toList();
     }
 
     private void beginEpoch(ToIntFunction<PartitionImage> lastUncleanEpoch) {

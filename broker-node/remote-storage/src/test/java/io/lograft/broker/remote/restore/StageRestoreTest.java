@@ -249,7 +249,7 @@ final class StageRestoreTest {
 
         RestoreTopicResponse report = RestoreRig.outcome(
                 broker,
-                new TopicRestore(RestoreRig.context(broker))
+                new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
                         .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE));
 
         assertThat(report.getGroupsAtRisk(0).getRewindToList())
@@ -448,7 +448,7 @@ final class StageRestoreTest {
     private RestoreTopicResponse restore(String name, TopicId id) {
         return RestoreRig.outcome(
                 broker,
-                new TopicRestore(RestoreRig.context(broker))
+                new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
                         .restore(name, Optional.of(id), "", TopicRestore.NameConflict.EXCHANGE));
     }
 }

@@ -30,7 +30,7 @@ final class TopicRestoreTest {
     private static final TopicId OTHER = new TopicId(9, 9);
 
     private final TieredBroker broker = RestoreRig.tiered();
-    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker));
+    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker), new RecordedOffsets());
 
     @BeforeEach
     void deleteIt() {
@@ -220,8 +220,8 @@ final class TopicRestoreTest {
                 RestoreBucketLister.retrying(hanging, real.loop()::delay),
                 real.loop(),
                 real.random());
-        var report =
-                new TopicRestore(context).restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE);
+        var report = new TopicRestore(context, new RecordedOffsets())
+                .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE);
         broker.pass(4_000);
 
         assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));
