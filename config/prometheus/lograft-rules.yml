@@ -180,6 +180,13 @@ groups:
         annotations:
           summary: "mirror {{ $labels.mirror }} no longer copies {{ $value }} partitions"
 
+      - alert: LograftMirrorIncomplete
+        expr: max by (job, mirror) (lograft_mirror_uncopied_topics) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.mirror }} cannot copy {{ $value }} of the topics that it selects"
+
       - alert: LograftMirrorStale
         expr: max by (job, mirror, part) (lograft_mirror_sync_age_seconds) > 300
         for: 5m

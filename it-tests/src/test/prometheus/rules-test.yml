@@ -31,6 +31,7 @@ tests:
       - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_sync_age_seconds{job="lograft",mirror="old",part="offsets"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
+      - {series: 'lograft_mirror_uncopied_topics{job="lograft",mirror="old"}', values: 0 1+0x10 0}
       - {series: 'lograft_restore_point_delay_seconds{job="lograft",cause="transaction"}', values: 300+60x11 0}
       - {series: 'lograft_remote_upload_lag_seconds{job="lograft"}', values: 300 301+60x10 0}
       - {series: 'lograft_queue_oldest_record_seconds{job="lograft"}', values: 900 901+60x10 0}
@@ -53,6 +54,7 @@ tests:
           - {labels: '{alertname="LograftNoController"}', value: 1}
           - {labels: '{alertname="LograftClientsNotServed"}', value: 1}
           - {labels: '{alertname="LograftMirrorFailed"}', value: 1}
+          - {labels: '{alertname="LograftMirrorIncomplete"}', value: 1}
           - {labels: '{alertname="LograftBrokerSick"}', value: 1}
           - {labels: '{alertname="LograftLeaderUnreachable"}', value: 1}
       - expr: *began

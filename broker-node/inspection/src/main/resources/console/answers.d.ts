@@ -13,6 +13,7 @@ interface Answers {
   "broker": BrokerPage;
   "cancel-move": Done;
   "cancel-retirement": Done;
+  "check-mirror": MirrorChecked;
   "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
@@ -396,6 +397,10 @@ type LocalView = {
   choices: SettingChoices;
   process: BrokerProcess | null;
 };
+type MirrorChecked = {
+  safe: boolean;
+  findings: MirrorDifference[];
+};
 type MirrorCopy = TopicPartition & {
   state: string;
   endOffset: number | null;
@@ -404,11 +409,19 @@ type MirrorCopy = TopicPartition & {
   lagMs: number | null;
   note: string;
 };
+type MirrorDifference = {
+  kind: string;
+  serious: boolean;
+  subjects: string[];
+  problem: string;
+  cure: string;
+};
 type MirrorEnding = {
   partitions: MirrorCopy[];
   notes: string[];
   groupsAtRisk: Rewind[];
   skippedRecords: SkippedByGroup[];
+  findings: MirrorDifference[];
 };
 type MirrorList = Paged<MirrorSummary>;
 type MirrorPage = MirrorSummary & Paged<MirrorCopy> & {

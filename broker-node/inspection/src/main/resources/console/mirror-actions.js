@@ -1,4 +1,4 @@
-// The dialogs that pause, resume, throttle, end and delete a mirror.
+// The dialogs that pause, resume, throttle, check, end and delete a mirror.
 import { el, field } from "./elements.js";
 import { amount } from "./format.js";
 import { ask } from "./requests.js";
@@ -49,6 +49,21 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, throt
       },
     ],
     [
+      true,
+      {
+        label: "Check",
+        title: `Check mirror ${mirror}`,
+        fields: () => [
+          el("p", {}, "This compares the source with this cluster, and watches its producers for a few seconds."),
+        ],
+        run: async () => {
+          const { safe, findings } = await ask("check-mirror", { mirror }, "POST");
+          const outcome = `${safe ? "Nothing" : "Something"} would be lost or locked out by a change-over.`;
+          return report(outcome, findings.map(finding));
+        },
+      },
+    ],
+    [
       !isEnded,
       {
         label: "Promote",
@@ -87,8 +102,8 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, throt
   return all.filter(([fits]) => fits).map(([, what]) => ({ ...what, denial }));
 }
 
-/** What the operator must still do stays in a dialog until it is closed. @param {string} mirror @param {MirrorEnding} ended @returns {string | Action} */
-function ending(mirror, { partitions, notes, groupsAtRisk, skippedRecords }) {
+/** @param {string} mirror @param {MirrorEnding} ended @returns {string | Action} */
+function ending(mirror, { partitions, notes, groupsAtRisk, skippedRecords, findings }) {
   const outcome = `Mirror ${mirror} has made ${amount(partitions.length, "partition")} writable.`;
   const items = [
     ...groupsAtRisk.map(({ name, rewindCommand }) =>
@@ -103,7 +118,17 @@ function ending(mirror, { partitions, notes, groupsAtRisk, skippedRecords }) {
       el("li", {}, `Group ${name} skips up to ${amount(recordCount, "deleted record")} of ${topics.join(", ")}.`),
     ),
     ...notes.map((note) => el("li", {}, note)),
+    ...findings.map(finding),
   ];
+  return report(outcome, items);
+}
+
+/** @param {MirrorDifference} difference */
+const finding = ({ serious, problem, cure }) =>
+  el("li", {}, el("strong", {}, serious ? "Problem: " : "Note: "), `${problem}. What to do: ${cure}`);
+
+/** What the operator must still do stays in a dialog until it is closed. @param {string} outcome @param {HTMLElement[]} items @returns {string | Action} */
+function report(outcome, items) {
   if (items.length === 0) return outcome;
   return {
     label: "Done",

@@ -7,6 +7,8 @@ import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -25,6 +27,11 @@ final class AdminCalls {
     /** Sends a request to any broker, and waits for the response. */
     <Q, R> R callAndWait(MethodDescriptor<Q, R> method, Q request) {
         return join(call(idempotent(method, request), Function.identity()));
+    }
+
+    /** Sends a request to all live brokers, and waits for their responses. */
+    <Q, R> Collection<R> askEveryBroker(MethodDescriptor<Q, R> method, Q request) {
+        return join(decoded(session.calls().everyBroker(idempotent(method, request), timeoutMs), Map::values));
     }
 
     /** Sends a removal request and waits. After a lost response, the error {@code absent} counts as success. */

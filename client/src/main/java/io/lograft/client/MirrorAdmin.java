@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorRequest;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -237,6 +239,63 @@ public final class MirrorAdmin {
                 .setAccess(MirrorAccess.valueOf("MIRROR_ACCESS_" + scope)));
     }
 
+    /**
+     * Adds regular expressions to those of the topics that the mirror copies and leaves out. To include one that is
+     * excluded ends that exclusion. Needs metadata version 10. Throws with UNSAFE_CHANGE if a mirrored topic would be left out.
+     */
+    public void selectTopics(String name, Collection<String> included, Collection<String> excluded) {
+        alter(change(name, MirrorAction.MIRROR_ACTION_SELECT)
+                .addAllIncludedTopics(included)
+                .addAllExcludedTopics(excluded));
+    }
+
+    /**
+     * Compares the source with this cluster, and returns what a promotion now would lose or lock out, with the serious
+     * findings first. It watches the source's producers for a few seconds. It also works after a promotion or failover.
+     *
+     * @param topics names; empty for all
+     */
+    public List<MirrorFinding> check(String name, Collection<String> topics) {
+        return check(CheckMirrorRequest.newBuilder().setName(name).addAllTopics(topics));
+    }
+
+    /**
+     * Like {@link #check}, but leaves the producers out, and waits for the source for only a few seconds. Without an answer,
+     * it returns the findings of the mirror's last own comparison. Call it before a failover.
+     */
+    public List<MirrorFinding> checkQuickly(String name, Collection<String> topics) {
+        return check(CheckMirrorRequest.newBuilder()
+                .setName(name)
+                .addAllTopics(topics)
+                .setQuick(true));
+    }
+
+    private List<MirrorFinding> check(CheckMirrorRequest.Builder request) {
+        checkNamed(request.getName());
+        return callLongRunning(MirrorServiceGrpc.getCheckMirrorMethod(), request.build(), Duration.ZERO)
+                .getFindingsList()
+                .stream()
+                .map(found -> new MirrorFinding(
+                        found.getKind(),
+                        found.getSerious(),
+                        List.copyOf(found.getSubjectsList()),
+                        found.getProblem(),
+                        found.getCure()))
+                .toList();
+    }
+
+    /** Returns what a promotion or failover that is in progress waits for, as a sentence for people. */
+    public Optional<String> changeOverWait(String name) {
+        checkNamed(name);
+        DescribeMirrorsRequest request =
+                DescribeMirrorsRequest.newBuilder().setName(name).build();
+        return Optional.of(calls.callAndWait(MirrorServiceGrpc.getDescribeMirrorsMethod(), request)
+                        .getMirrors(0)
+                        .getUpkeep()
+                        .getWaitsFor())
+                .filter(reason -> !reason.isEmpty());
+    }
+
     private static AlterMirrorRequest.Builder change(String name, MirrorAction action) {
         return AlterMirrorRequest.newBuilder().setName(name).setAction(action);
     }
@@ -322,6 +381,11 @@ public final class MirrorAdmin {
 
     /** Compares all records of a partition that both sides have. The partition's leader reads them from the source. */
     public Comparison verify(String name, TopicPartition partition) {
+        return verify(name, partition, (offset, endOffset) -> {});
+    }
+
+    /** Like {@link #verify(String, TopicPartition)}. Every few seconds, {@code progress} gets the offset reached and the last. */
+    public Comparison verify(String name, TopicPartition partition, BiConsumer<Long, Long> progress) {
         VerifyMirrorRequest.Builder request = VerifyMirrorRequest.newBuilder()
                 .setName(name)
                 .setTopic(partition.topic())
@@ -331,6 +395,7 @@ public final class MirrorAdmin {
         VerifyMirrorResponse response;
         do {
             response = callLongRunning(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), Duration.ZERO);
+            progress.accept(response.getNextOffset(), response.getEndOffset());
             equal += response.getEqualRecords();
             unmatched += response.getUnmatchedRecords();
             request.setFromOffset(response.getNextOffset()).setEndOffset(response.getEndOffset());

@@ -6,6 +6,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.DescribeRestoreRequest;
+import io.lograft.proto.v1.DescribeRestoreResponse;
 import io.lograft.proto.v1.FindDeletedTopicRequest;
 import io.lograft.proto.v1.PurgeTopicRequest;
 import io.lograft.proto.v1.RestorableTopic;
@@ -392,6 +394,17 @@ public final class RestoreAdmin {
                 .setUrl(url)
                 .setExecute(true)
                 .setTakeOver(objects == SourceObjects.TAKE_OVER));
+    }
+
+    /** Returns what the brokers' restore of this cluster does now, as a phrase for people; empty if none runs. */
+    public Optional<String> clusterRestoreStep() {
+        return calls
+                .askEveryBroker(
+                        RestoreServiceGrpc.getDescribeRestoreMethod(), DescribeRestoreRequest.getDefaultInstance())
+                .stream()
+                .map(DescribeRestoreResponse::getStep)
+                .filter(step -> !step.isEmpty())
+                .findFirst();
     }
 
     private RestoredCluster restore(RestoreClusterRequest.Builder request) {

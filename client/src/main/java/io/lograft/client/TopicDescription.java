@@ -58,8 +58,7 @@ public record TopicDescription(
      * @param replicaStates of the replicas whose brokers answered, by their ids; empty where they were not asked
      * @param waitReason what the election or the ISR waits for; empty if neither waits, or the broker is older than 0.8.0
      * @param missingLogs the replicas whose brokers have not found their logs, which count again if they return
-     * @param isUncleanEpochLossless true if the last unclean epoch appears to stem from a restore that lost nothing. The
-     *     broker infers that, so use it only for display
+     * @param isUncleanEpochLossless true if the last unclean epoch stems from a restore that lost nothing
      */
     public record Partition(
             int number,

@@ -54,7 +54,7 @@ public enum Problem {
     COMPACTION_BEHIND,
     /** A running mirror copies nothing of a partition, or no longer copies offsets, topics or ACLs. */
     MIRROR_STALLED,
-    /** A mirror has stopped copying a partition, until an operator decides. */
+    /** A mirror does not copy a partition or a topic that it selects, until an operator decides. */
     MIRROR_FAILED,
     /** A mirror copies, but is far behind its source. */
     MIRROR_BEHIND,

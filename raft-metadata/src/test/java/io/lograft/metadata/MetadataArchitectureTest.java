@@ -31,7 +31,7 @@ final class MetadataArchitectureTest {
 
     @ArchTest
     static final ArchRule COMMAND_USES_SETTING =
-            only(COMMAND, JAVA, "java.math", "java.nio.charset", COLLECTIONS, MODEL, SETTING);
+            only(COMMAND, JAVA, "java.math", "java.nio.charset", "com.google.re2j", COLLECTIONS, MODEL, SETTING);
 
     @ArchTest
     static final ArchRule ACCESS_USES_COMMAND =

@@ -31,7 +31,7 @@ final class BrokerArchitectureTest {
     private static final String[] PURE =
             packages("invariant balance health log.state log.damage log.retention validation replica participant"
                     + " host.life host.repair host.scrub cluster.session group group.classic group.consumer group.share group.assign transaction queue"
-                    + " queue.partition queue.redrive remote remote.point mirror dump.format");
+                    + " queue.partition queue.redrive remote remote.point mirror mirror.check dump.format");
 
     /** The cores that share a package with their shells. */
     private static final DescribedPredicate<JavaClass> CORES_OF_THE_CONTROLLER = DescribedPredicate.describe(
@@ -50,6 +50,7 @@ final class BrokerArchitectureTest {
                     "io.lograft.metadata..",
                     "com.google.re2j",
                     "java.lang..",
+                    "java.math",
                     "java.nio",
                     "java.nio.charset",
                     "java.time",
@@ -61,6 +62,8 @@ final class BrokerArchitectureTest {
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("DesiredReplicaState"))
             .or(JavaClass.Predicates.simpleName("Pacer"))
+            .or(HasName.Predicates.nameMatching(
+                    ".*\\.(access\\.(AclEvaluator|CallerIdentity)|text\\.TerminalEscaper)(\\$.*)?"))
             .or(HasName.Predicates.nameMatching(".*\\.log\\.(LogFolder(\\$State)?|directory\\.SetAsideLogs\\$Log)"))
             .or(JavaClass.Predicates.equivalentTo(RequestFailedException.class))
             .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));

@@ -5,6 +5,7 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorPlan;
@@ -111,17 +112,26 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
         MirrorPlan created;
         List<MirrorPlan.ReplacedOffset> replaced = List.of();
         if (!isReverse) {
-            created = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
+            try (var _ = WaitNotice.of(
+                    context.err(),
+                    isDryRun ? "reading the source" : "reading the source, and creating its topics here")) {
+                created = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
+            }
         } else {
             ReverseMirrorPreparer preparer = new ReverseMirrorPreparer(
                     cluster, mirror, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
             if (isDryRun) {
-                created = preparer.plan();
-                notes.addAll(preparer.preview());
+                try (var _ = WaitNotice.of(context.err(), "comparing the clusters")) {
+                    created = preparer.plan();
+                    notes.addAll(preparer.preview());
+                }
             } else {
-                preparer.prepare(context.messageStream());
-                created = mirrors.createReversed(mirror, preparer.sharedTopics());
-                notes.addAll(preparer.finish());
+                try (var _ = WaitNotice.of(
+                        context.err(), "saving the records that the source lacks, and reversing the topics")) {
+                    preparer.prepare(context.messageStream());
+                    created = mirrors.createReversed(mirror, preparer.sharedTopics());
+                    notes.addAll(preparer.finish());
+                }
             }
             replaced = preparer.replacedOffsets();
         }

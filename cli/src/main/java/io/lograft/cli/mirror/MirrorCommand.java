@@ -2,22 +2,17 @@ package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.MirrorJson;
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.ByteRateConverter;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorDescription;
 import io.lograft.model.Amount;
-import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicPartition;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -35,12 +30,13 @@ import picocli.CommandLine.Parameters;
             CreateMirrorCommand.class,
             MirrorCommand.ListMirrors.class,
             MirrorCommand.DescribeMirror.class,
-            MirrorCommand.VerifyMirror.class,
+            VerifyMirrorCommand.class,
+            CheckMirrorCommand.class,
             MirrorCommand.ChangeMirror.class,
             MirrorCommand.PauseMirror.class,
             MirrorCommand.ResumeMirror.class,
-            MirrorCommand.PromoteMirror.class,
-            MirrorCommand.FailOverMirror.class,
+            ChangeOverCommand.Promote.class,
+            ChangeOverCommand.FailOver.class,
             MirrorCommand.DeleteMirror.class
         })
 public final class MirrorCommand extends ParentOnlyCommand {
@@ -112,59 +108,10 @@ public final class MirrorCommand extends ParentOnlyCommand {
         }
     }
 
-    /** {@code mirror verify}. */
-    @Command(
-            name = "verify",
-            description = {
-                "Compare each copied record with the source's record at the same offset.",
-                "The exit status is 1 if there is a difference. It reads both sides in full, without the throttle."
-            },
-            footer = {"", "Example:", "  lograft mirror verify old"})
-    static final class VerifyMirror extends MirrorSubcommand {
-        @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be repeated.")
-        private List<String> topics = List.of();
-
-        @Override
-        protected CliCommandResult run(CliContext context, Lograft cluster) {
-            MirrorAdmin mirrors = cluster.admin().mirrors();
-            List<TopicPartition> partitions = mirrors.describe(name).partitions().stream()
-                    .map(MirrorDescription.Partition::partition)
-                    .filter(partition -> topics.isEmpty() || topics.contains(partition.topic()))
-                    .toList();
-            for (String topic : topics) {
-                if (partitions.stream().noneMatch(partition -> partition.topic().equals(topic))) {
-                    throw new LograftException(
-                            ErrorCode.UNKNOWN_TOPIC, "mirror " + name + " has no topic '" + topic + "'");
-                }
-            }
-            List<MirrorAdmin.Comparison> all = partitions.stream()
-                    .map(partition -> mirrors.verify(name, partition))
-                    .toList();
-            TextTable table = new TextTable("TOPIC", "PARTITION", "EQUAL", "ON-ONE-SIDE", "RESULT");
-            all.forEach(one -> table.row(
-                    one.partition().topic(),
-                    one.partition().partition(),
-                    one.equalRecords(),
-                    one.unmatchedRecords(),
-                    one.difference().orElse("same")));
-            List<TopicPartition> differing = all.stream()
-                    .filter(one -> one.difference().isPresent())
-                    .map(MirrorAdmin.Comparison::partition)
-                    .toList();
-            return CliCommandResult.of(all.stream().map(MirrorJson::of).toList(), table)
-                    .then(() -> {
-                        if (!differing.isEmpty()) {
-                            throw new CliFailure(
-                                    "DIFFERENT", "the source has other records in " + Amount.some(differing));
-                        }
-                    });
-        }
-    }
-
     /** {@code mirror alter}. */
     @Command(
             name = "alter",
-            description = "Change the throttle of a mirror, or which ACLs and users it copies.",
+            description = "Change the throttle of a mirror, or which topics, ACLs and users it copies.",
             footer = {"", "Example:", "  lograft mirror alter old --throttle 50MB"})
     static final class ChangeMirror extends MirrorSubcommand {
         @Option(
@@ -180,13 +127,32 @@ public final class MirrorCommand extends ParentOnlyCommand {
                 description = "acls or users, as the options of mirror create, or none. What was copied stays.")
         private MirrorAdmin.AccessScope access;
 
+        @Option(
+                names = "--topic",
+                paramLabel = "PATTERN",
+                description = "Also copy the topics that match this regular expression, or end its exclusion.")
+        private List<String> included = List.of();
+
+        @Option(
+                names = "--exclude",
+                paramLabel = "PATTERN",
+                description =
+                        "Also leave out the topics that match this regular expression, so that you can create such topics here.")
+        private List<String> excluded = List.of();
+
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            if (throttle == null && access == null) {
-                throw wrongUsage("name a change with --throttle or --access");
+            boolean selects = !included.isEmpty() || !excluded.isEmpty();
+            if (throttle == null && access == null && !selects) {
+                throw wrongUsage("name a change with --throttle, --access, --topic or --exclude");
+            }
+            if (selects) {
+                cluster.admin().mirrors().selectTopics(name, included, excluded);
             }
             if (access != null) {
-                cluster.admin().mirrors().followAccess(name, access);
+                try (var _ = WaitNotice.of(context.err(), "waiting for the source's ACLs")) {
+                    cluster.admin().mirrors().followAccess(name, access);
+                }
             }
             if (throttle != null) {
                 cluster.admin().mirrors().throttle(name, throttle);
@@ -218,86 +184,6 @@ public final class MirrorCommand extends ParentOnlyCommand {
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().resume(name);
             return done("resumed");
-        }
-    }
-
-    /** The superclass of the commands that make mirrored topics writable. */
-    abstract static class ChangeOverCommand extends MirrorSubcommand {
-        @Option(
-                names = "--topic",
-                paramLabel = "NAME",
-                description = "Only this topic; may be repeated. Default: all, and the mirror ends.")
-        List<String> topics = List.of();
-
-        @Option(names = "--wait", paramLabel = "SECONDS", description = "Give up after this time. Default: 60.")
-        private int seconds = 60;
-
-        @Option(
-                names = "--dry-run",
-                description = "Show the present state and the groups that would be named, and change nothing.")
-        boolean isDryRun;
-
-        Duration timeout() {
-            if (seconds < 1 || seconds > 3_600) {
-                throw wrongUsage("--wait is " + seconds + ", allowed are 1 to 3600");
-            }
-            return Duration.ofSeconds(seconds);
-        }
-
-        CliCommandResult result(CliContext context, MirrorAdmin.Ending answer) {
-            List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
-                    .map(group -> new MirrorAdmin.GroupToRewind(
-                            group.group(), group.topics(), context.againstThisCluster(group.command())))
-                    .toList();
-            MirrorAdmin.Ending ending =
-                    new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups, answer.skippedRecords());
-            return CliCommandResult.of(MirrorJson.of(ending), out -> {
-                out.print(MirrorStatusFormatter.partitions(ending.partitions()));
-                MirrorStatusFormatter.printNotes(out, ending.notes());
-                ending.skippedRecords()
-                        .forEach(loss -> out.println(TerminalEscaper.escapeLine(
-                                "group " + loss.group() + (isDryRun ? " would skip" : " skips") + " up to "
-                                        + Amount.of(loss.recordCount(), "deleted record") + " of "
-                                        + Amount.some(loss.topics()))));
-                if (!groups.isEmpty()) {
-                    out.println("These groups could skip records. Rewind them before their consumers start:");
-                    groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
-                }
-            });
-        }
-    }
-
-    /** {@code mirror promote}. */
-    @Command(
-            name = "promote",
-            description = {
-                "Make mirrored topics writable, without losing a record. Stop the source's producers first.",
-                "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only."
-            },
-            footer = {"", "Example:", "  lograft mirror promote old"})
-    static final class PromoteMirror extends ChangeOverCommand {
-        @Override
-        protected CliCommandResult run(CliContext context, Lograft cluster) {
-            MirrorAdmin mirrors = cluster.admin().mirrors();
-            return result(
-                    context, isDryRun ? mirrors.planPromotion(name, topics) : mirrors.promote(name, topics, timeout()));
-        }
-    }
-
-    /** {@code mirror failover}. */
-    @Command(
-            name = "failover",
-            description = {
-                "Make mirrored topics writable without asking the source, because it is gone.",
-                "Records that were not copied yet are missing. It prints the lag that was last known, and the groups to rewind."
-            },
-            footer = {"", "Example:", "  lograft mirror failover old"})
-    static final class FailOverMirror extends ChangeOverCommand {
-        @Override
-        protected CliCommandResult run(CliContext context, Lograft cluster) {
-            MirrorAdmin mirrors = cluster.admin().mirrors();
-            return result(
-                    context, isDryRun ? mirrors.planFailover(name, topics) : mirrors.failOver(name, topics, timeout()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.TextTable;
 import io.lograft.client.MirrorDescription;
+import io.lograft.client.MirrorFinding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,5 +39,12 @@ final class MirrorStatusFormatter {
 
     static void printNotes(CommandOutputStream out, List<String> notes) {
         notes.forEach(note -> out.println("note: " + TerminalEscaper.escapeLine(note)));
+    }
+
+    static void printFindings(CommandOutputStream out, List<MirrorFinding> findings) {
+        for (MirrorFinding finding : findings) {
+            out.println((finding.isSerious() ? "problem: " : "note: ") + TerminalEscaper.escapeLine(finding.problem()));
+            out.println("  -> " + TerminalEscaper.escapeLine(finding.cure()));
+        }
     }
 }

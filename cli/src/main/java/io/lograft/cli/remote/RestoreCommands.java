@@ -9,6 +9,7 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.WaitNotice;
 import io.lograft.client.KeyHash;
 import io.lograft.client.Lograft;
 import io.lograft.client.RestoreAdmin;
@@ -144,8 +145,10 @@ public final class RestoreCommands {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
 
-            RestoreAdmin.RestoredTopicReport report =
-                    cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
+            RestoreAdmin.RestoredTopicReport report;
+            try (var _ = WaitNotice.of(context.err(), "restoring topic " + name)) {
+                report = cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
+            }
             RestoredTopic topic = report.topic();
             Optional<ReplacedTopicStep.Outcome> replaced = report.replacedTopic()
                     .map(other -> new ReplacedTopicStep(context, cluster, report, Optional.ofNullable(keyHash))
@@ -206,7 +209,10 @@ public final class RestoreCommands {
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            RestoreAdmin.SavedPoint point = cluster.admin().restores().takeRestorePoint(wait);
+            RestoreAdmin.SavedPoint point;
+            try (var _ = WaitNotice.of(context.err(), "waiting for the restore point", () -> obstacle(cluster))) {
+                point = cluster.admin().restores().takeRestorePoint(wait);
+            }
             List<String> without = point.topicsWithoutUploads();
             return CliCommandResult.of(
                     new TakenPoint(point.time(), point.groupCount(), point.queueCount(), without), out -> {
@@ -214,9 +220,16 @@ public final class RestoreCommands {
                                 + ", with " + Amount.of(point.groupCount(), "group") + " and "
                                 + Amount.of(point.queueCount(), "queue"));
                         if (!without.isEmpty()) {
-                            out.println("note: these topics upload no records: " + Amount.some(without));
+                            out.println("note: these topics upload no records: " + String.join(", ", without));
                         }
                     });
+        }
+
+        private static String obstacle(Lograft cluster) {
+            return cluster.admin().storage().statusOfBrokers().brokers().stream()
+                    .flatMap(broker -> broker.backups().obstacle().stream())
+                    .findFirst()
+                    .orElse("");
         }
     }
 
@@ -255,10 +268,16 @@ public final class RestoreCommands {
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             String url = RemoteStoragePlace.urlOf(place);
             RestoreAdmin restores = cluster.admin().restores();
-            RestoredCluster restored = isMeant
-                    ? restores.restoreCluster(
-                            url, takesOver ? RestoreAdmin.SourceObjects.TAKE_OVER : RestoreAdmin.SourceObjects.KEEP)
-                    : restores.planClusterRestore(url);
+            RestoredCluster restored;
+            try (var _ = WaitNotice.of(
+                    context.err(),
+                    isMeant ? "restoring the cluster" : "planning the restore",
+                    () -> restores.clusterRestoreStep().orElse(""))) {
+                restored = isMeant
+                        ? restores.restoreCluster(
+                                url, takesOver ? RestoreAdmin.SourceObjects.TAKE_OVER : RestoreAdmin.SourceObjects.KEEP)
+                        : restores.planClusterRestore(url);
+            }
             ClusterOutcome json = new ClusterOutcome(
                     isMeant,
                     restored.sourceClusterId(),
@@ -319,7 +338,7 @@ public final class RestoreCommands {
                 .map(RestoredTopic::name)
                 .toList();
         if (!empty.isEmpty()) {
-            out.println("without records in remote storage, and so empty: " + Amount.some(empty));
+            out.println("without records in remote storage, and so empty: " + String.join(", ", empty));
         }
     }
 

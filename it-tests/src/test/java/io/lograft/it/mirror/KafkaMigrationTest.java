@@ -13,17 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
-import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -44,12 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves from a real Kafka with the commands of the guide, while it is written to and brokers of both sides are killed. */
+/** Moves from a real Kafka, while it is written to and brokers of both sides are killed. */
 @Tag("kafka")
 @Tag("long")
 class KafkaMigrationTest {
-    private static final Path GUIDE = Shell.ROOT.resolve("docs/guides/coming-from-kafka.md");
-
     /** On a slow machine, {@code -Dmirror.brokers=1} makes the kill a restart of the only leader. */
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(Integer.getInteger("mirror.brokers", 3)).withKafka();
@@ -101,14 +93,13 @@ class KafkaMigrationTest {
                 .doesNotContain("not-the-password");
         assertThat(lograft(brokers, create + "old.properties --acls --dry-run").orFail())
                 .contains("1 ACL", "User:alice");
-        Deque<String> guide = commandsOfTheGuide();
         Map<TopicPartition, OffsetAndMetadata> billing;
         Map<TopicPartition, OffsetAndMetadata> shipping;
 
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 SourceLoad load = new SourceLoad(kafka.address())) {
             applications.countWithStreams(kafka.address());
-            followUpTo(guide, "mirror describe");
+            lograft(brokers, create + "old.properties").orFail();
             load.awaitRounds(10);
             billing = readAndCommit(kafka.address(), "billing");
             List<Integer> leader = List.of(cluster.admin()
@@ -130,9 +121,10 @@ class KafkaMigrationTest {
                     () -> !cluster.admin().groups().committed("billing").isEmpty());
             awaitAll(cluster, "old", "mirroring");
             anOpenTransactionPreventsThePromotion();
-            followUpTo(guide, "mirror promote");
+            lograft(brokers, "mirror verify old").orFail();
         }
-        followUpTo(guide, "nothing");
+        lograft(brokers, "mirror promote old").orFail();
+        lograft(brokers, "mirror delete old").orFail();
 
         List<MirrorChecks.Seen> payments = records(kafka.address(), "payments");
         assertThat(records(brokers.kafkaBootstrap(), "payments"))
@@ -168,25 +160,6 @@ class KafkaMigrationTest {
             assertThat(lograft(brokers, "mirror promote old --wait 3").err())
                     .contains("no topic of mirror old was made writable");
             producer.abortTransaction();
-        }
-    }
-
-    private Deque<String> commandsOfTheGuide() throws IOException {
-        Deque<String> commands = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```")
-                .matcher(Files.readString(GUIDE))
-                .results()
-                .flatMap(block -> block.group(1).lines())
-                .map(line -> line.strip().replace("bin/lograft ", "").replace("kafka-1:9093", kafka.secureAddress()))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-        assertThat(commands)
-                .anyMatch(line -> line.startsWith("mirror verify"))
-                .anyMatch(line -> line.startsWith("mirror promote"));
-        return commands;
-    }
-
-    private void followUpTo(Deque<String> guide, String command) {
-        while (!guide.isEmpty() && !guide.peek().startsWith(command)) {
-            lograft(brokers, guide.remove()).orFail();
         }
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A queue works on a mirrored topic, and a queue of the source moves over with it. */
+/** A queue works on a mirrored topic, and a queue of the source moves over before it. */
 @Tag("groups")
 class MirroredQueueTest {
     @RegisterExtension
@@ -47,14 +47,20 @@ class MirroredQueueTest {
             awaitEnd(cluster, "old", "jobs-0", 3);
         }
         assertThat(west.runs("mirror describe old")).doesNotContain("__share_group_state");
+        assertThat(west.tries("queue create audit --topic jobs").err())
+                .contains("dlq.audit is kept for mirror old", "--exclude=");
+        west.runs("mirror alter old --exclude dlq\\.audit");
         west.runs("queue create audit --topic jobs");
         assertThat(work(west, "audit", "cat; echo").lines()).containsExactly("done", "bad", "open");
 
         assertThat(east.runs("queue describe mail")).containsPattern("jobs +0 +2 +3 ");
         west.sees("queue describe mail", "jobs +0 +2 +3 ");
-        west.runs("mirror promote old");
+        assertThat(work(west, "mail", "cat; echo").lines()).containsExactly("open");
+        assertThat(west.runs("mirror promote old"))
+                .contains("have moved here already, and continue where they are: audit, mail")
+                .doesNotContain("problem");
         assertThat(west.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
-        assertThat(work(west, "mail", "cat; echo").lines()).containsExactlyInAnyOrder("bad", "open");
+        assertThat(work(west, "mail", "cat; echo").lines()).containsExactly("bad");
     }
 
     @Test

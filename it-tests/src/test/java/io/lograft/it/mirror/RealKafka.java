@@ -25,7 +25,8 @@ final class RealKafka implements AutoCloseable {
     private final int port = FreePorts.forBrokers(1);
     private Process process;
 
-    RealKafka(Path directory) throws IOException, InterruptedException {
+    /** The settings replace those of the same keys. */
+    RealKafka(Path directory, String... settings) throws IOException, InterruptedException {
         this.directory = Files.createDirectories(directory);
         Shell.inRoot()
                 .with("PEER_HOME", HOME.toString())
@@ -47,7 +48,9 @@ final class RealKafka implements AutoCloseable {
                         "-keystore",
                         keys())
                 .orFail();
-        Files.writeString(directory.resolve("server.properties"), """
+        Files.writeString(
+                directory.resolve("server.properties"),
+                """
                 process.roles=broker,controller
                 node.id=1
                 controller.quorum.voters=1@127.0.0.1:%3$d
@@ -75,8 +78,8 @@ final class RealKafka implements AutoCloseable {
                 log.cleaner.dedupe.buffer.size=4194304
                 broker.session.timeout.ms=4000
                 broker.heartbeat.interval.ms=500
-                """.formatted(
-                        port, port + 1, port + 2, directory.resolve("data"), keys(), PASSWORD));
+                """.formatted(port, port + 1, port + 2, directory.resolve("data"), keys(), PASSWORD)
+                        + String.join("\n", settings));
         Shell.inRoot()
                 .run(
                         MirrorChecks.PATIENCE,
@@ -107,14 +110,25 @@ final class RealKafka implements AutoCloseable {
 
     /** A {@code client.properties} for {@link #secureAddress}. */
     String clientProperties(String password) {
+        return clientProperties("mirror", password);
+    }
+
+    String clientProperties(String user, String password) {
         return """
                 bootstrap.servers=%s
                 security.protocol=SASL_SSL
                 ssl.truststore.location=%s
                 ssl.truststore.password=%s
                 sasl.mechanism=PLAIN
-                sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="mirror" password="%s";
-                """.formatted(secureAddress(), keys(), PASSWORD, password);
+                sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="%s" password="%s";
+                """.formatted(secureAddress(), keys(), PASSWORD, user, password);
+    }
+
+    /** Runs {@code kafka-acls.sh} as an administrator, with the options that follow those for the connection. */
+    void alterAcls(String options) throws IOException, InterruptedException {
+        String line =
+                "org.apache.kafka.tools.AclCommand --bootstrap-server " + address() + " " + options.replace("'", "");
+        Shell.inRoot().run(MirrorChecks.PATIENCE, java(line.split(" "))).orFail();
     }
 
     private String keys() {

@@ -120,9 +120,9 @@ abstract class RpcMatrix {
             HoldProbeTopic | describe cluster, write __lograft_probe*, read __lograft_probe*
             DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt
             DescribeMirrors | describe cluster
-            CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
+            CreateMirror AlterMirror EndMirror VerifyMirror CheckMirror | alter cluster
             ReportCopies | brokers
-            DescribeStorage | describe cluster
+            DescribeStorage DescribeRestore | describe cluster
             CheckStorage VerifyStorage TakeRestorePoint | alter cluster
             ProbeStorage ReadPointParts | brokers
             RegisterSchema | write subject:s | subject: "s"

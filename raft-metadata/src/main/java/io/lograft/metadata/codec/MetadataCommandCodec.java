@@ -18,7 +18,6 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.wire.AccessItems;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /**
  * Converts a {@link MetadataCommand} to and from its protobuf form in the metadata log. Stateless and thread-safe.
@@ -93,12 +92,7 @@ public final class MetadataCommandCodec {
                         .addAllChanges(several.changes().stream()
                                 .map(MetadataCommandCodec::toProto)
                                 .toList());
-            case MetadataCommand.AlterTopic alter ->
-                stored.getAlterTopicBuilder()
-                        .setName(alter.name())
-                        .addAllSet(MetadataFieldCodec.configs(alter.set()))
-                        .addAllRemove(alter.remove())
-                        .setValidateOnly(alter.validateOnly());
+            case MetadataCommand.AlterTopic alter -> stored.setAlterTopic(TopicCreationCodec.toProto(alter));
             case MetadataCommand.AlterAccess alter ->
                 stored.setAlterAccess(AccessItems.change(alter.put(), alter.remove()));
             case MetadataCommand.AlterMirror alter ->
@@ -194,12 +188,7 @@ public final class MetadataCommandCodec {
                 new MetadataCommand.ChangeTopics(stored.getChangeTopics().getChangesList().stream()
                         .map(MetadataCommandCodec::fromProto)
                         .toList());
-            case ALTER_TOPIC ->
-                new MetadataCommand.AlterTopic(
-                        stored.getAlterTopic().getName(),
-                        MetadataFieldCodec.configs(stored.getAlterTopic().getSetList()),
-                        new TreeSet<>(stored.getAlterTopic().getRemoveList()),
-                        stored.getAlterTopic().getValidateOnly());
+            case ALTER_TOPIC -> TopicCreationCodec.fromProto(stored.getAlterTopic());
             case ALTER_ACCESS ->
                 new MetadataCommand.AlterAccess(
                         AccessItems.entries(stored.getAlterAccess().getPutList()),

@@ -211,6 +211,7 @@ public final class MetadataRecordCodec {
                 .addAllOffsetGaps(TopicCreationCodec.offsetGaps(topic.growth().offsetGaps()))
                 .addAllRenamedEpochs(topic.growth().renamedEpochs())
                 .setIncarnation(topic.growth().incarnation())
+                .setLosslessEpoch(topic.growth().losslessEpoch())
                 .setRestoredMs(topic.restoredMs())
                 .setResumedMs(topic.growth().resumedMs())
                 .build();

@@ -4,6 +4,7 @@ import static io.lograft.metadata.codec.MetadataFieldCodec.bytes;
 import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
 import com.google.protobuf.Message;
+import io.lograft.access.AccessRule;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -88,7 +89,16 @@ final class MirrorMetadataCodec {
                         .setChange(AccessItems.change(
                                 copy.change().put(), copy.change().remove()))
                         .addAllSeen(copy.seen())
-                        .addAllGone(copy.gone());
+                        .addAllGone(copy.gone())
+                        .setWallMs(copy.wallMs())
+                        .setPromotedCount(copy.promotedCount());
+            case MirrorChange.Select select ->
+                stored.getSelectBuilder()
+                        .setMirror(select.mirror())
+                        .addAllIncluded(select.included())
+                        .addAllExcluded(select.excluded());
+            case MirrorChange.Configure configure ->
+                stored.setConfigure(TopicCreationCodec.toProto(configure.settings()));
             case MirrorChange.CopyGaps copy ->
                 stored.getCopyGapsBuilder()
                         .setTopicId(bytes(copy.topic()))
@@ -155,6 +165,12 @@ final class MirrorMetadataCodec {
                         mirror(stored.getFollowAccess().getMirror()),
                         scope(stored.getFollowAccess().getScope()));
             case COPY_ACCESS -> accessCopy(stored.getCopyAccess());
+            case SELECT ->
+                new MirrorChange.Select(
+                        stored.getSelect().getMirror(),
+                        List.copyOf(stored.getSelect().getIncludedList()),
+                        List.copyOf(stored.getSelect().getExcludedList()));
+            case CONFIGURE -> new MirrorChange.Configure(TopicCreationCodec.fromProto(stored.getConfigure()));
             case COPY_GAPS ->
                 new MirrorChange.CopyGaps(
                         topicId(stored.getCopyGaps().getTopicId()),
@@ -252,7 +268,12 @@ final class MirrorMetadataCodec {
                 .setMirror(progress.mirror())
                 .addAllGroupsAtRisk(groups(progress.groupsAtRisk()))
                 .setAccessScope(scope(progress.access().scope()))
-                .addAllSeenAccess(progress.access().seen());
+                .addAllSeenAccess(progress.access().seen())
+                .addAllDeletedTopics(progress.deletedTopics());
+        progress.lostWrites()
+                .forEach(lost -> stored.addLostWritesBuilder()
+                        .setRule(AccessItems.item(lost.rule()))
+                        .setWallMs(lost.wallMs()));
         progress.attempt().ifPresent(attempt -> stored.setAttempt(attempt(attempt)));
         return stored.build();
     }
@@ -263,7 +284,12 @@ final class MirrorMetadataCodec {
                 stored.getMirror(),
                 stored.hasAttempt() ? Optional.of(attempt(stored.getAttempt())) : Optional.empty(),
                 groups(stored.getGroupsAtRiskList()),
-                new FollowedAccess(scope(stored.getAccessScope()), new TreeSet<>(stored.getSeenAccessList())));
+                new FollowedAccess(scope(stored.getAccessScope()), new TreeSet<>(stored.getSeenAccessList())),
+                new TreeSet<>(stored.getDeletedTopicsList()),
+                stored.getLostWritesList().stream()
+                        .map(lost -> new MirrorProgress.LostWrite(
+                                (AccessRule) AccessItems.entry(lost.getRule()), lost.getWallMs()))
+                        .toList());
     }
 
     private static StoredChangeOver attempt(MirrorProgress.Attempt attempt) {
@@ -342,7 +368,9 @@ final class MirrorMetadataCodec {
                         AccessItems.entries(stored.getChange().getPutList()),
                         AccessItems.entries(stored.getChange().getRemoveList())),
                 List.copyOf(stored.getSeenList()),
-                List.copyOf(stored.getGoneList()));
+                List.copyOf(stored.getGoneList()),
+                stored.getWallMs(),
+                stored.getPromotedCount());
     }
 
     private static StoredAccessScope scope(FollowedAccess.Scope scope) {

@@ -12,8 +12,9 @@ import io.lograft.proto.v1.StoredRecord;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Converts the metadata commands that create topics and partitions to and from protobuf. Stateless and thread-safe. */
+/** Converts the metadata commands that create topics, add partitions or change settings to and from protobuf. Stateless and thread-safe. */
 final class TopicCreationCodec {
     private TopicCreationCodec() {}
 
@@ -133,7 +134,8 @@ final class TopicCreationCodec {
                         .toList(),
                 stored.getRenamedEpochsList(),
                 stored.getResumedMs(),
-                stored.getIncarnation());
+                stored.getIncarnation(),
+                stored.getLosslessEpoch());
     }
 
     static List<StoredRecord.Topic.Gaps> offsetGaps(List<OffsetGaps> ofPartitions) {
@@ -142,5 +144,22 @@ final class TopicCreationCodec {
                         .addAllBounds(gaps.bounds())
                         .build())
                 .toList();
+    }
+
+    static StoredCommand.AlterTopic toProto(MetadataCommand.AlterTopic alter) {
+        return StoredCommand.AlterTopic.newBuilder()
+                .setName(alter.name())
+                .addAllSet(MetadataFieldCodec.configs(alter.set()))
+                .addAllRemove(alter.remove())
+                .setValidateOnly(alter.validateOnly())
+                .build();
+    }
+
+    static MetadataCommand.AlterTopic fromProto(StoredCommand.AlterTopic stored) {
+        return new MetadataCommand.AlterTopic(
+                stored.getName(),
+                MetadataFieldCodec.configs(stored.getSetList()),
+                new TreeSet<>(stored.getRemoveList()),
+                stored.getValidateOnly());
     }
 }

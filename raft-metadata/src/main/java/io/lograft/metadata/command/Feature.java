@@ -115,7 +115,11 @@ public enum Feature {
     /** Includes the removed directories of brokers, and the directory in a replica's report. */
     RETURNING_LOGS(10, "logs that count again when they return, or are found in another log directory"),
     /** Includes the marker file from which a start learns that a kill may have lost unflushed records. */
-    WRITE_BUFFERS(10, "write buffers");
+    WRITE_BUFFERS(10, "write buffers"),
+    LOSSLESS_EPOCHS(10, "no `unclean epoch` after a restore that lost nothing"),
+    /** Includes the mark on the state of a queue whose workers have moved here, and commits that spare own offsets. */
+    MIRROR_OWNERSHIP(
+            10, "names that are kept for mirrors, queues that move before their topics, `mirror alter --exclude`");
 
     private final int version;
     private final String description;

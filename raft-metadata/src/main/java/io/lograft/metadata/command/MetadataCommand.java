@@ -345,6 +345,8 @@ public sealed interface MetadataCommand {
         @Override
         public int neededVersion() {
             return switch (change) {
+                case MirrorChange.OwnershipChange any -> Feature.MIRROR_OWNERSHIP.version();
+                case MirrorChange.CopyAccess copy when copy.wallMs() > 0 -> Feature.MIRROR_OWNERSHIP.version();
                 case MirrorChange.MoveHolds any -> Feature.MIRROR_HOLDS.version();
                 case MirrorChange.StandbyChange any -> Feature.STANDBY_MIRRORS.version();
                 case MirrorChange.ProgressChange any -> Feature.MIRROR_PROGRESS.version();

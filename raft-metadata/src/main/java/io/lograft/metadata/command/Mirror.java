@@ -1,6 +1,8 @@
 package io.lograft.metadata.command;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The definition of a mirror, which continuously copies topics and group offsets from another cluster. It holds no
@@ -16,6 +18,7 @@ public record Mirror(
         long throttleBytesPerSecond,
         boolean keepsRecords,
         State state) {
+    private static final String COPIES_SCHEMAS = " copies schemas from ";
 
     /**
      * The cluster that is copied.
@@ -40,6 +43,20 @@ public record Mirror(
             excludedTopics = List.copyOf(excludedTopics);
             groups = List.copyOf(groups);
         }
+
+        /** Returns this selection with further patterns of topics. To include an excluded pattern only ends its exclusion. */
+        public Selection with(List<String> included, List<String> excluded) {
+            Set<String> chosen = new LinkedHashSet<>(topics);
+            Set<String> leftOut = new LinkedHashSet<>(excludedTopics);
+            for (String pattern : included) {
+                if (!leftOut.remove(pattern)) {
+                    chosen.addAll(topics.isEmpty() ? List.of(MirrorTopicSelector.BY_DEFAULT) : List.of());
+                    chosen.add(pattern);
+                }
+            }
+            leftOut.addAll(excluded);
+            return new Selection(List.copyOf(chosen), List.copyOf(leftOut), groups);
+        }
     }
 
     /** A mirror has ended once all its topics were promoted or failed over. It then takes no new ones. */
@@ -53,11 +70,26 @@ public record Mirror(
         return new Mirror(name, source, selection, throttleBytesPerSecond, keepsRecords, other);
     }
 
+    public Mirror with(Selection other) {
+        return new Mirror(name, source, other, throttleBytesPerSecond, keepsRecords, state);
+    }
+
     public Mirror throttledTo(long bytesPerSecond) {
         return new Mirror(name, source, selection, bytesPerSecond, keepsRecords, state);
     }
 
-    /** A value that stays equal for as long as this mirror exists. */
+    /** Why this cluster gives no schema id while this mirror copies schemas. */
+    public String refusalOfNewSchema() {
+        return "mirror " + name + COPIES_SCHEMAS + source.registryUrl()
+                + ", which gives the ids; register there until the mirror has ended";
+    }
+
+    /** Returns true for a message that has a {@link #refusalOfNewSchema}. Other refusals have the same error code. */
+    public static boolean isRefusalOfNewSchema(String message) {
+        return message.contains(COPIES_SCHEMAS);
+    }
+
+    /** A value that stays equal for as long as this mirror exists and selects the same names. */
     public Mirror identity() {
         return withState(State.RUNNING).throttledTo(0);
     }

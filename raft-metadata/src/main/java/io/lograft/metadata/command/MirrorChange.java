@@ -85,14 +85,35 @@ public sealed interface MirrorChange {
     /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
     record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements StandbyChange {}
 
-    /** Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope. */
+    /**
+     * Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope.
+     *
+     * @param wallMs the time of the change; 0 without {@link Feature#MIRROR_OWNERSHIP}
+     * @param promotedCount how many topics were promoted when the change was planned. With a time, it is refused if
+     *     there are more now, because it might change their ACLs
+     */
     record CopyAccess(
             String mirror,
             FollowedAccess.Scope scope,
             MetadataCommand.AlterAccess change,
             List<Long> seen,
-            List<Long> gone)
-            implements StandbyChange {}
+            List<Long> gone,
+            long wallMs,
+            int promotedCount)
+            implements StandbyChange {
+        public CopyAccess(
+                String mirror,
+                FollowedAccess.Scope scope,
+                MetadataCommand.AlterAccess change,
+                List<Long> seen,
+                List<Long> gone) {
+            this(mirror, scope, change, seen, gone, 0, 0);
+        }
+
+        public CopyAccess plannedAt(long timeMs, int promoted) {
+            return new CopyAccess(mirror, scope, change, seen, gone, timeMs, promoted);
+        }
+    }
 
     /** A leader renews {@link TopicLink.Findings#caughtUpAtMs} for its partitions. */
     record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements StandbyChange {}
@@ -105,4 +126,13 @@ public sealed interface MirrorChange {
      * ignored, because only {@link Skip} adds any.
      */
     record MoveHolds(TopicId topic, SortedMap<Integer, MirrorHold> holds) implements MirrorChange {}
+
+    /** A change that needs {@link Feature#MIRROR_OWNERSHIP}. */
+    sealed interface OwnershipChange extends MirrorChange {}
+
+    /** Adds patterns as {@link Mirror.Selection#with} does. An included one also takes back the promoted topics that were deleted. Refused if that would leave out a topic that is mirrored. */
+    record Select(String mirror, List<String> included, List<String> excluded) implements OwnershipChange {}
+
+    /** Gives a topic the settings of its source, unless it has been promoted meanwhile. */
+    record Configure(MetadataCommand.AlterTopic settings) implements OwnershipChange {}
 }

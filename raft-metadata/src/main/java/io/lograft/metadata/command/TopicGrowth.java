@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
  * @param resumedMs when the topic last came back with records, by its own restore or its cluster's; 0 if it never has
  * @param incarnation how often the topic was restored after a deletion, or renamed. It keeps its id then, so clients
  *     need this number to notice the change
+ * @param losslessEpoch the leader epoch that its last restore has skipped, if no restore has lost records; 0 otherwise.
+ *     Replication treats it as unclean, but people are not told so
  */
 public record TopicGrowth(
         int wantedReplicaCount,
@@ -30,9 +32,10 @@ public record TopicGrowth(
         List<OffsetGaps> offsetGaps,
         List<Integer> renamedEpochs,
         long resumedMs,
-        int incarnation) {
+        int incarnation,
+        int losslessEpoch) {
     /** The value for a topic that is unchanged since its creation and lacks no replicas. */
-    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0, 0);
+    public static final TopicGrowth NONE = new TopicGrowth(0, new TreeMap<>(), List.of(), List.of(), 0, 0, 0);
 
     public TopicGrowth {
         partitionsAddedMs = Collections.unmodifiableSortedMap(new TreeMap<>(partitionsAddedMs));
@@ -41,13 +44,15 @@ public record TopicGrowth(
     }
 
     public TopicGrowth withWantedReplicas(int replicaCount) {
-        return new TopicGrowth(replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation);
+        return new TopicGrowth(
+                replicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation, losslessEpoch);
     }
 
     public TopicGrowth withAddition(int firstPartition, long timeMs) {
         SortedMap<Integer, Long> added = new TreeMap<>(partitionsAddedMs);
         added.put(firstPartition, timeMs);
-        return new TopicGrowth(wantedReplicaCount, added, offsetGaps, renamedEpochs, resumedMs, incarnation);
+        return new TopicGrowth(
+                wantedReplicaCount, added, offsetGaps, renamedEpochs, resumedMs, incarnation, losslessEpoch);
     }
 
     public OffsetGaps gapsOf(int partition) {
@@ -62,7 +67,8 @@ public record TopicGrowth(
                 IntStream.range(0, partitionCount).mapToObj(ofPartition).toList(),
                 renamedEpochs,
                 resumedMs,
-                incarnation);
+                incarnation,
+                losslessEpoch);
     }
 
     /** 0 if the partition has always had its topic's present name. */
@@ -72,17 +78,36 @@ public record TopicGrowth(
 
     /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs, incarnation);
+        return new TopicGrowth(
+                wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs, incarnation, losslessEpoch);
     }
 
     /** Any time but 0 needs {@link Feature#RESTORE_HOLDS}. */
     public TopicGrowth resumedAt(long timeMs) {
-        return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs, incarnation);
+        return new TopicGrowth(
+                wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs, incarnation, losslessEpoch);
     }
 
     /** Needs {@link Feature#TOPIC_INCARNATIONS}. */
     public TopicGrowth inNextIncarnation() {
         return new TopicGrowth(
-                wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation + 1);
+                wantedReplicaCount,
+                partitionsAddedMs,
+                offsetGaps,
+                renamedEpochs,
+                resumedMs,
+                incarnation + 1,
+                losslessEpoch);
+    }
+
+    /** Any epoch but 0 needs {@link Feature#LOSSLESS_EPOCHS}. */
+    public TopicGrowth withLosslessEpoch(int epoch) {
+        return new TopicGrowth(
+                wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation, epoch);
+    }
+
+    /** Returns true if a partition's last unclean epoch only shows a restore that has lost nothing. */
+    public boolean isLossless(int lastUncleanEpoch) {
+        return losslessEpoch > 0 && lastUncleanEpoch == losslessEpoch;
     }
 }

@@ -52,8 +52,12 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.DrainBroker drain -> BrokerFencingHandler.drain(image, index, drain);
             case MetadataCommand.ReportDirectories report -> LogDirMetadataCommandHandler.report(image, index, report);
             case MetadataCommand.AssignDirectories assign -> LogDirMetadataCommandHandler.assign(image, assign);
-            case MetadataCommand.CreateTopic create -> TopicMetadataCommandHandler.create(image, create);
-            case MetadataCommand.PlaceTopic place -> pinned(image, TopicMetadataCommandHandler.create(image, place));
+            case MetadataCommand.CreateTopic create ->
+                MirrorOwnership.checkCreation(image, create)
+                        .orElseGet(() -> TopicMetadataCommandHandler.create(image, create));
+            case MetadataCommand.PlaceTopic place ->
+                MirrorOwnership.checkCreation(image, place.topic())
+                        .orElseGet(() -> pinned(image, TopicMetadataCommandHandler.create(image, place)));
             case MetadataCommand.PlacePartitions place ->
                 MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
                         .orElseGet(() -> pinned(image, TopicMetadataCommandHandler.addPartitions(image, place)));

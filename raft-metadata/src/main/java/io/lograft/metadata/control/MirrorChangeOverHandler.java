@@ -40,10 +40,7 @@ final class MirrorChangeOverHandler {
             case MirrorChange.Undone undone ->
                 progress.attemptId() == undone.attempt() ? store(progress.with(Optional.empty())) : NOTHING_TO_DO;
             case MirrorChange.NameGroupsAtRisk named ->
-                mirror.state() == Mirror.State.ENDED
-                        ? NOTHING_TO_DO
-                        : store(new MirrorProgress(
-                                mirror.name(), progress.attempt(), named.groups(), progress.access()));
+                mirror.state() == Mirror.State.ENDED ? NOTHING_TO_DO : store(progress.withGroupsAtRisk(named.groups()));
         };
     }
 
@@ -110,7 +107,7 @@ final class MirrorChangeOverHandler {
             records.addAll(ended.records());
             if (change.state() == TopicLink.State.PROMOTED
                     && !change.endOffsets().isEmpty()) {
-                after = MirrorProgress.none(mirror.name());
+                after = progress.afterPromotion();
             }
         } else if (!stillFrozen.isEmpty()) {
             // An earlier attempt has frozen topics that stay mirrored.

@@ -1,7 +1,6 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -9,6 +8,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.MirrorTopicSelector;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
@@ -23,7 +23,6 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -68,9 +67,12 @@ public final class MirrorCommandHandler {
             case MirrorChange.SetThrottle(String name, long rate) ->
                 ofMirror(image, name, mirror -> throttle(mirror, rate));
             case MirrorChange.FollowAccess follow ->
-                ofMirror(image, follow.mirror().name(), mirror -> followAccess(image, mirror, follow));
+                ofMirror(image, follow.mirror().name(), mirror -> MirrorAccessHandler.follow(image, mirror, follow));
             case MirrorChange.CopyAccess copy ->
-                ofMirror(image, copy.mirror(), mirror -> copyAccess(image, mirror, copy));
+                ofMirror(image, copy.mirror(), mirror -> MirrorAccessHandler.copy(image, mirror, copy));
+            case MirrorChange.Select select ->
+                ofMirror(image, select.mirror(), mirror -> select(image, mirror, select));
+            case MirrorChange.Configure(MetadataCommand.AlterTopic settings) -> configure(image, settings);
             case MirrorChange.CopyGaps copy -> ofLink(image, copy.topic(), link -> copyGaps(image, link, copy.gaps()));
             case MirrorChange.CaughtUp report ->
                 ofLink(
@@ -154,7 +156,8 @@ public final class MirrorCommandHandler {
     }
 
     private static MetadataCommandResult switchTo(ClusterImage image, Mirror mirror, Mirror.State state) {
-        if (state == Mirror.State.ENDED && !readOnlyTopics(image, mirror).isEmpty()) {
+        if (state == Mirror.State.ENDED
+                && !MirrorOwnership.mirroredTopics(image, mirror.name()).isEmpty()) {
             return stillCopies(image, mirror);
         }
         if (mirror.state() == Mirror.State.ENDED && state != Mirror.State.ENDED) {
@@ -174,7 +177,7 @@ public final class MirrorCommandHandler {
         return done(records);
     }
 
-    private static MetadataCommandResult hasEnded(Mirror mirror) {
+    static MetadataCommandResult hasEnded(Mirror mirror) {
         return MetadataCommandResult.refused(
                 ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " has ended; create a new one");
     }
@@ -188,40 +191,41 @@ public final class MirrorCommandHandler {
                 : done(List.of(new MetadataRecord.MirrorRecord(mirror.throttledTo(bytesPerSecond))));
     }
 
-    private static MetadataCommandResult followAccess(
-            ClusterImage image, Mirror mirror, MirrorChange.FollowAccess follow) {
-        // Replacing a mirror needs fewer permissions than trusting its source with ACLs and users.
-        if (!mirror.source().equals(follow.mirror().source())) {
+    private static MetadataCommandResult select(ClusterImage image, Mirror mirror, MirrorChange.Select change) {
+        Mirror changed = mirror.with(mirror.selection().with(change.included(), change.excluded()));
+        MirrorTopicSelector selector = new MirrorTopicSelector(changed.selection());
+        List<String> lost = MirrorOwnership.mirroredTopics(image, mirror.name()).stream()
+                .filter(name -> !selector.selects(name))
+                .toList();
+        if (!lost.isEmpty()) {
             return MetadataCommandResult.refused(
-                    ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " was replaced by one with another source");
+                    ErrorCode.UNSAFE_CHANGE,
+                    "mirror " + mirror.name() + " copies these topics already: " + Amount.some(lost)
+                            + ". Keep them with \"lograft mirror promote " + mirror.name() + " --topic NAME\", or pause"
+                            + " the mirror and delete them first");
         }
         MirrorProgress progress = image.mirrors().progress(mirror.name());
+        SortedSet<String> stillOwn = new TreeSet<>(progress.deletedTopics());
+        if (!change.included().isEmpty()) {
+            stillOwn.removeIf(
+                    new MirrorTopicSelector(new Mirror.Selection(change.included(), List.of(), List.of()))::selects);
+        }
         return mirror.state() == Mirror.State.ENDED
                 ? hasEnded(mirror)
-                : done(List.of(new MetadataRecord.MirrorProgressRecord(
-                        progress.with(progress.access().withScope(follow.scope())))));
+                : done(List.of(
+                        new MetadataRecord.MirrorRecord(changed),
+                        new MetadataRecord.MirrorProgressRecord(progress.withDeletedTopics(stillOwn))));
     }
 
-    private static MetadataCommandResult copyAccess(ClusterImage image, Mirror mirror, MirrorChange.CopyAccess copy) {
-        MirrorProgress progress = image.mirrors().progress(mirror.name());
-        if (mirror.state() != Mirror.State.RUNNING || progress.access().scope() != copy.scope()) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " no longer copies these ACLs and users");
-        }
-        MetadataCommandResult changed = AlterAccessHandler.decide(image, copy.change());
-        if (!changed.reply().isOk()) {
-            return changed;
-        }
-        NavigableSet<Long> seen = new TreeSet<>(progress.access().seen());
-        copy.gone().forEach(seen::remove);
-        seen.addAll(copy.seen());
-        List<MetadataRecord> records = new ArrayList<>(changed.records());
-        records.add(new MetadataRecord.MirrorProgressRecord(progress.with(new FollowedAccess(copy.scope(), seen))));
-        return done(records);
+    private static MetadataCommandResult configure(ClusterImage image, MetadataCommand.AlterTopic settings) {
+        return image.topic(settings.name())
+                .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
+                .map(link -> AlterTopicSettingsHandler.alter(image, settings))
+                .orElse(NOTHING_TO_DO);
     }
 
     private static MetadataCommandResult remove(ClusterImage image, Mirror mirror) {
-        if (!readOnlyTopics(image, mirror).isEmpty()) {
+        if (!MirrorOwnership.mirroredTopics(image, mirror.name()).isEmpty()) {
             return stillCopies(image, mirror);
         }
         List<String> frozen =
@@ -242,18 +246,11 @@ public final class MirrorCommandHandler {
         return done(records);
     }
 
-    private static List<String> readOnlyTopics(ClusterImage image, Mirror mirror) {
-        return image.mirrors().linksOf(mirror.name()).stream()
-                .filter(TopicLink::isReadOnly)
-                .map(link -> image.topic(link.topic()).orElseThrow().name())
-                .sorted()
-                .toList();
-    }
-
     private static MetadataCommandResult stillCopies(ClusterImage image, Mirror mirror) {
         return MetadataCommandResult.refused(
                 ErrorCode.UNSAFE_CHANGE,
-                "mirror " + mirror.name() + " still has read-only topics: " + Amount.some(readOnlyTopics(image, mirror))
+                "mirror " + mirror.name() + " still has read-only topics: "
+                        + Amount.some(List.copyOf(MirrorOwnership.mirroredTopics(image, mirror.name())))
                         + ". Keep them with \"lograft mirror promote\" or \"lograft mirror failover\", or pause the"
                         + " mirror and delete them");
     }
@@ -264,7 +261,9 @@ public final class MirrorCommandHandler {
             return MetadataCommandResult.refused(
                     ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " is not running");
         }
-        MetadataCommandResult created = TopicMetadataCommandHandler.create(image, change.topic());
+        MetadataCommandResult created = MirrorOwnership.checkStillKept(
+                        image, mirror, change.topic().name())
+                .orElseGet(() -> TopicMetadataCommandHandler.create(image, change.topic()));
         return created.records().isEmpty() ? created : withLink(created, change.link());
     }
 

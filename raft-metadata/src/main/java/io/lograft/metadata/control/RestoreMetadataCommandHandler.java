@@ -88,7 +88,13 @@ public final class RestoreMetadataCommandHandler {
         boolean isRenamed = deleted.wasNameReused() || (!wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS));
         return image.topic(wanted)
                 .map(holder -> exchange(image, step, deleted, holder))
+                .or(() -> MirrorOwnership.checkRestore(image, wanted))
                 .orElseGet(() -> bringBack(image, step, deleted, wanted, isRenamed));
+    }
+
+    /** Creates a topic that restored metadata lack. The cluster has had it, so a mirror has no better claim to its name. */
+    public static MetadataCommandResult recover(ClusterImage image, MetadataCommand.CreateTopic topic) {
+        return TopicMetadataCommandHandler.create(image, topic);
     }
 
     /** Both topics change in one step, so that no client can create the name in between. */
@@ -222,7 +228,7 @@ public final class RestoreMetadataCommandHandler {
                     switch (record) {
                         case PartitionRecord partition -> continued(partition, former.nextEpoch());
                         case TopicRecord fresh
-                        when image.supports(Feature.RESTORE_EPOCHS) -> continued(fresh, former, restoredMs);
+                        when image.supports(Feature.RESTORE_EPOCHS) -> continued(image, fresh, former, restoredMs);
                         default -> record;
                     });
         }
@@ -236,7 +242,10 @@ public final class RestoreMetadataCommandHandler {
      * Groups need the epoch to lower their offsets, and the times to read added partitions from their start. A topic that
      * has lost nothing does not count as restored.
      */
-    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former, long restoredMs) {
+    private static TopicRecord continued(
+            ClusterImage image, TopicRecord created, DeletedTopicRecord former, long restoredMs) {
+        boolean isLossless =
+                former.hasAllTails() && former.topic().restoredEpoch() == 0 && image.supports(Feature.LOSSLESS_EPOCHS);
         return new TopicRecord(
                 created.id(),
                 created.name(),
@@ -244,7 +253,10 @@ public final class RestoreMetadataCommandHandler {
                 created.flushMode(),
                 created.configs(),
                 created.internal(),
-                former.topic().growth().withWantedReplicas(created.growth().wantedReplicaCount()),
+                former.topic()
+                        .growth()
+                        .withWantedReplicas(created.growth().wantedReplicaCount())
+                        .withLosslessEpoch(isLossless ? former.nextEpoch() - 1 : 0),
                 former.hasAllTails() ? former.topic().restoredEpoch() : former.nextEpoch(),
                 former.hasAllTails() ? 0 : restoredMs);
     }

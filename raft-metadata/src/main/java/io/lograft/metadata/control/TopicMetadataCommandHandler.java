@@ -139,7 +139,7 @@ final class TopicMetadataCommandHandler {
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();
         List<MetadataRecord> records = new ArrayList<>(DeletedTopicSealer.sealOrRemove(image, topic.get()));
-        image.mirrors().link(id).ifPresent(link -> records.add(new MetadataRecord.RemoveLinkRecord(id)));
+        records.addAll(MirrorOwnership.unlink(image, topic.get()));
         RemoteLogMetadataCommandHandler.markerOf(image, topic.get()).ifPresent(records::add);
         records.addAll(TopicNameExchange.markPredecessors(image, topic.get()));
         return new MetadataCommandResult(

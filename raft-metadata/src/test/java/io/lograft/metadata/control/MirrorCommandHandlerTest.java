@@ -156,7 +156,9 @@ class MirrorCommandHandlerTest {
 
     @Test
     void aTopicThatExistsIsTakenOverOnlyIfItIsReadOnly() {
+        accept(new MirrorChange.Select("old", List.of(), List.of("orders")));
         accept(topic(Map.of()));
+        accept(new MirrorChange.Select("old", List.of("orders"), List.of()));
         assertThat(submit(new MirrorChange.LinkExisting(LINK)).error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
         assertThat(image.mirrors().link(ORDERS)).isEmpty();

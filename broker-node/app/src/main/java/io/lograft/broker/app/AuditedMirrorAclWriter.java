@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.mirror.runtime.MirrorTargetAccessControl;
@@ -7,6 +8,7 @@ import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,6 +20,11 @@ record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, UserAclQuotaChangeSer
     @Override
     public boolean isSuperUser(String user) {
         return authorizer.acls().isSuperUser(new CallerIdentity(user, CallerIdentity.Proof.CERTIFICATE, ""));
+    }
+
+    @Override
+    public Optional<AclEvaluator> enforced() {
+        return authorizer.isEnforcing() ? Optional.of(authorizer.acls()) : Optional.empty();
     }
 
     @Override

@@ -39,7 +39,8 @@ record HealthObserverWiring(
                         config.transactionalIds().refusals()),
                 Clock.SYSTEM::nowMs));
         observer.add(this::observeLogTasks);
-        observer.add(new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs));
+        observer.add(
+                new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs, mirrors::uncopiedTopics));
         observer.add(this::observeSecurity);
         observer.add(this::observeFile);
         return observer;

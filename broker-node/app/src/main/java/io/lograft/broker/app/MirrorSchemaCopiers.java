@@ -56,11 +56,7 @@ final class MirrorSchemaCopiers {
      * the same id to another schema.
      */
     static Optional<String> newIdBlockedReason(ClusterImage image) {
-        return copying(image)
-                .findFirst()
-                .map(mirror -> "mirror " + mirror.name() + " copies schemas from "
-                        + mirror.source().registryUrl()
-                        + ", which gives the ids; register there until the mirror has ended");
+        return copying(image).findFirst().map(Mirror::refusalOfNewSchema);
     }
 
     private static Stream<Mirror> copying(ClusterImage image) {

@@ -58,7 +58,8 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                                 Duration.ofMillis(settings.get(MirrorSettingTable.MIRROR_DELETION_DELAY)),
                                 Duration.ofMillis(
                                         parts.config().groups().settings().offsetsRetentionMs()),
-                                parts.config().heap().plan().bytes(MemoryBudgetCategory.MIRRORS)),
+                                parts.config().heap().plan().bytes(MemoryBudgetCategory.MIRRORS),
+                                settings),
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),
                 fatal);

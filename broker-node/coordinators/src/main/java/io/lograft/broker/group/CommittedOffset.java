@@ -19,6 +19,9 @@ public record CommittedOffset(
     /** The leader epoch with which a mirror commits, so that it can tell its offsets from those of consumers. */
     public static final int MIRRORED = -2;
 
+    /** In a commit, it is stored as {@link #MIRRORED}, but is ignored if the group has an offset that is not a mirror's. */
+    public static final int MIRRORED_UNLESS_OWN = -3;
+
     public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
         this(offset, leaderEpoch, metadata, committedAtMs, retentionMs, -1);
     }

@@ -197,7 +197,8 @@ public final class GroupShard {
             case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, context);
             case CommitOffsets commit ->
                 context.reply(
-                        requestId, OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), pending, context));
+                        requestId,
+                        OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), offsets, pending, context));
             case GroupRequest.CommitInTransaction commit ->
                 context.reply(
                         requestId,

@@ -26,7 +26,11 @@ final class OffsetCommitHandler {
      * yet.
      */
     static GroupReply commit(
-            CommitOffsets request, Group group, PendingTransactionalOffsets pending, GroupContext context) {
+            CommitOffsets request,
+            Group group,
+            CommittedOffsets offsets,
+            PendingTransactionalOffsets pending,
+            GroupContext context) {
         boolean isOutsider = isOutsider(request, group);
         if (isOutsider && group != null && !group.isEmpty()) {
             return new GroupReply.Refused(
@@ -40,13 +44,26 @@ final class OffsetCommitHandler {
         List<GroupRecord> records = new ArrayList<>();
         Set<PartitionId> partitions = new HashSet<>();
         GroupReply reply = eachOffset(request, isOutsider ? null : group, context, UnaryOperator.identity(), offset -> {
-            records.add(new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
-            partitions.add(offset.partition());
+            if (offset.leaderEpoch() != CommittedOffset.MIRRORED_UNLESS_OWN
+                    || !hasOwnOffset(request.groupId(), offset.partition(), offsets, pending)) {
+                records.add(
+                        new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
+                partitions.add(offset.partition());
+            }
         });
         // The later commit wins, so a transaction that ends afterwards must not replace it.
         records.addAll(pending.removal(request.groupId(), partitions));
         context.append(records);
         return reply;
+    }
+
+    private static boolean hasOwnOffset(
+            String group, PartitionId partition, CommittedOffsets offsets, PendingTransactionalOffsets pending) {
+        CommittedOffsets.StoredOffset stored = offsets.storedOffsets(group).get(partition);
+        return (stored != null
+                        && stored.committed().offset() >= 0
+                        && stored.committed().leaderEpoch() != CommittedOffset.MIRRORED)
+                || pending.partitions(group).contains(partition);
     }
 
     /**
@@ -149,7 +166,9 @@ final class OffsetCommitHandler {
         }
         return Optional.of(new CommittedOffset(
                 offset.offset(),
-                offset.leaderEpoch(),
+                offset.leaderEpoch() == CommittedOffset.MIRRORED_UNLESS_OWN
+                        ? CommittedOffset.MIRRORED
+                        : offset.leaderEpoch(),
                 offset.metadata(),
                 context.wallMs(),
                 isUpgraded ? rules.retentionMs() : 0,

@@ -29,14 +29,20 @@ public sealed interface QueuePartitionAdminOperation {
     /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
     record Start() implements QueuePartitionAdminOperation {}
 
-    /**
-     * Drops the state of all records, leases too, and continues with these records.
-     *
-     * @param dropsRedrives true if the partition is also to take dead letters again that it has taken before
-     */
-    record Reset(UnfinishedQueueRecords unfinished, boolean dropsRedrives) implements QueuePartitionAdminOperation {
+    /** Drops the state of all records, leases too, and continues with these records. */
+    record Reset(UnfinishedQueueRecords unfinished, Cause cause) implements QueuePartitionAdminOperation {
+        /** Why a partition is reset, which decides what it keeps. */
+        public enum Cause {
+            /** The new state counts as the queue's own progress, which no mirror replaces. */
+            OPERATOR,
+            /** A partition with progress of its own stays as it is. */
+            MIRROR,
+            /** A reversed mirror takes over. The partition also takes dead letters again that it has taken before. */
+            WAY_BACK
+        }
+
         public Reset(UnfinishedQueueRecords unfinished) {
-            this(unfinished, false);
+            this(unfinished, Cause.OPERATOR);
         }
 
         public Reset(long offset) {

@@ -15,6 +15,8 @@ package io.lograft.broker.queue;
  * @param oldestAgeMs the age of the oldest unfinished record that is due; 0 if there is none
  * @param blockedReason why the whole partition is blocked, as a sentence for operators; empty if it is not
  * @param unreadableDelays records whose delivery time could not be parsed, since this leader loaded the queue
+ * @param hasOwnProgress true if a worker or an operator of this cluster has changed the state. Only in a mirror's topic
+ *     does that outlast a change of the leader
  */
 public record QueuePartitionStatus(
         long startOffset,
@@ -29,10 +31,11 @@ public record QueuePartitionStatus(
         long expired,
         long oldestAgeMs,
         String blockedReason,
-        long unreadableDelays) {
+        long unreadableDelays,
+        boolean hasOwnProgress) {
 
     public static final QueuePartitionStatus NOT_STARTED =
-            new QueuePartitionStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
+            new QueuePartitionStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0, false);
 
     public boolean isStarted() {
         return startOffset >= 0;

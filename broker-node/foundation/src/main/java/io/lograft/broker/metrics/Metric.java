@@ -423,6 +423,12 @@ public enum Metric {
             "lograft_mirror_failed_partitions",
             "Partitions that this broker leads and that are not copied any further.",
             "mirror"),
+    MIRROR_UNCOPIED_TOPICS(
+            Section.MIRRORS,
+            Type.GAUGE,
+            "lograft_mirror_uncopied_topics",
+            "Topics of the source that a running mirror selects, but cannot copy. One broker reports it.",
+            "mirror"),
 
     DIRECTORY_FREE_BYTES(
             Section.DISKS,

@@ -119,6 +119,7 @@ final class ConsoleApiRoutes {
                 request -> new ConsoleMirrorActions(request)
                         .throttle(request.query().number("throttle")));
         change("resume-mirror", request -> new ConsoleMirrorActions(request).resume());
+        change("check-mirror", MirrorJson.MirrorChecked.class, request -> new ConsoleMirrorActions(request).check());
         change("promote-mirror", MirrorJson.MirrorEnding.class, request -> new ConsoleMirrorActions(request).promote());
         change(
                 "fail-over-mirror",

@@ -1,10 +1,11 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.report.CheckedChangeOver;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.client.MirrorAdmin;
 import java.util.List;
 
-/** Handles the web console's requests that pause, resume, throttle, promote, fail over or delete a mirror. */
+/** Handles the web console's requests that pause, resume, throttle, check, promote, fail over or delete a mirror. */
 record ConsoleMirrorActions(MirrorAdmin mirrors, String mirror) {
 
     ConsoleMirrorActions(ConsoleRequest request) {
@@ -24,11 +25,19 @@ record ConsoleMirrorActions(MirrorAdmin mirrors, String mirror) {
     }
 
     MirrorJson.MirrorEnding promote() {
-        return MirrorJson.of(mirrors.promote(mirror, List.of(), ConsoleClusterActions.WAIT_MAX));
+        return json(CheckedChangeOver.promote(mirrors, mirror, List.of(), ConsoleClusterActions.WAIT_MAX));
     }
 
     MirrorJson.MirrorEnding failOver() {
-        return MirrorJson.of(mirrors.failOver(mirror, List.of(), ConsoleClusterActions.WAIT_MAX));
+        return json(CheckedChangeOver.failOver(mirrors, mirror, List.of(), ConsoleClusterActions.WAIT_MAX));
+    }
+
+    private static MirrorJson.MirrorEnding json(CheckedChangeOver done) {
+        return MirrorJson.of(done.ending(), done.findings());
+    }
+
+    MirrorJson.MirrorChecked check() {
+        return MirrorJson.checked(mirrors.check(mirror, List.of()));
     }
 
     void delete() {

@@ -2,6 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorDescription;
+import io.lograft.client.MirrorFinding;
 import io.lograft.client.NewMirror;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -47,7 +48,13 @@ public final class MirrorJson {
             List<MirrorCopy> partitions,
             List<String> notes,
             List<Rewind> groupsAtRisk,
-            List<SkippedByGroup> skippedRecords) {}
+            List<SkippedByGroup> skippedRecords,
+            List<MirrorDifference> findings) {}
+
+    /** The result of a check. It is safe if no finding is serious. */
+    public record MirrorChecked(boolean safe, List<MirrorDifference> findings) {}
+
+    public record MirrorDifference(String kind, boolean serious, List<String> subjects, String problem, String cure) {}
 
     public record SkippedByGroup(String name, long recordCount, List<String> topics) {}
 
@@ -112,7 +119,7 @@ public final class MirrorJson {
                 mirror.partitions().stream().map(MirrorJson::of).toList());
     }
 
-    public static MirrorEnding of(MirrorAdmin.Ending ending) {
+    public static MirrorEnding of(MirrorAdmin.Ending ending, List<MirrorFinding> findings) {
         return new MirrorEnding(
                 ending.partitions().stream().map(MirrorJson::of).toList(),
                 ending.notes(),
@@ -121,6 +128,16 @@ public final class MirrorJson {
                         .toList(),
                 ending.skippedRecords().stream()
                         .map(loss -> new SkippedByGroup(loss.group(), loss.recordCount(), loss.topics()))
+                        .toList(),
+                checked(findings).findings());
+    }
+
+    public static MirrorChecked checked(List<MirrorFinding> findings) {
+        return new MirrorChecked(
+                findings.stream().noneMatch(MirrorFinding::isSerious),
+                findings.stream()
+                        .map(one -> new MirrorDifference(
+                                one.kind(), one.isSerious(), one.subjects(), one.problem(), one.cure()))
                         .toList());
     }
 

@@ -21,8 +21,10 @@ public interface ChangeOverActions {
      * @param copied those that the mirror copies or would create
      * @param skipped the others that the operator may expect here, each with its reason
      * @param notes sentences about the copied ones
+     * @param deleted the mirrored topics that the source no longer has
      */
-    record SyncedTopics(List<String> copied, SortedMap<String, String> skipped, List<String> notes) {}
+    record SyncedTopics(
+            List<String> copied, SortedMap<String, String> skipped, List<String> notes, List<String> deleted) {}
 
     /** {@code isCurrent} is true if every live broker has answered from the newest metadata. */
     record Progress(List<MirrorPartitionReport> copies, boolean isCurrent) {}
@@ -48,6 +50,9 @@ public interface ChangeOverActions {
     long nowMs();
 
     void sleep(long ms);
+
+    /** Tells the operator what the change-over waits for now. */
+    void showWait(String reason);
 
     /** Submits the changes, and throws if one is refused. */
     void submit(List<MirrorChange> changes);

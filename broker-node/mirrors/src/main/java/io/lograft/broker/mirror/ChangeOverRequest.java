@@ -26,6 +26,10 @@ public record ChangeOverRequest(String mirror, List<String> topics, boolean isFa
     }
 
     public RequestFailedException unknownTopic(String name) {
+        return unknownTopic(mirror, name);
+    }
+
+    public static RequestFailedException unknownTopic(String mirror, String name) {
         return new RequestFailedException(
                 ErrorCode.UNKNOWN_TOPIC,
                 "mirror " + mirror + " has no topic '" + TopicNameAndConfigValidator.abbreviate(name) + "'");

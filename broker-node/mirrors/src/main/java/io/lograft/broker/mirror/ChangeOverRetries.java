@@ -69,6 +69,7 @@ record ChangeOverRetries(ChangeOverActions actions, ChangeOverRequest request, R
         if (actions.nowMs() >= request.deadlineMs()) {
             throw request.refusal(blockedReason);
         }
+        actions.showWait(blockedReason);
         pause();
     }
 

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
+import io.lograft.access.Names;
 import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.Scram;
@@ -20,10 +21,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plans the commands that apply a mirror source's changes to ACLs and users since the last copy. Only those changes are
@@ -37,6 +42,7 @@ public final class MirrorAclChangePlanner {
 
     /** In this order, a copy that is interrupted admits too few users and not too many. */
     private enum Stage {
+        KEEP_FOR_PROMOTED,
         ADD_BANS,
         REMOVE_GRANTS,
         ADD_ROLES,
@@ -45,25 +51,24 @@ public final class MirrorAclChangePlanner {
         REMOVE_BANS
     }
 
-    /** The removal of an entry that this cluster no longer has only forgets its fingerprint. */
-    private record Step(boolean isPut, Optional<AccessEntry> entry, long fingerprint) {
+    /**
+     * The removal of an entry that this cluster no longer has only forgets its fingerprint. An ACL that a promoted topic
+     * keeps has no fingerprint, because it is this cluster's own.
+     */
+    private record Step(boolean isPut, Optional<AccessEntry> entry, OptionalLong fingerprint) {
+        Step(boolean isPut, Optional<AccessEntry> entry, long fingerprint) {
+            this(isPut, entry, OptionalLong.of(fingerprint));
+        }
+
         Stage stage() {
+            if (fingerprint.isEmpty()) {
+                return Stage.KEEP_FOR_PROMOTED;
+            }
             return switch (entry.orElse(null)) {
                 case AccessRule rule when rule.isDeny() -> isPut ? Stage.ADD_BANS : Stage.REMOVE_BANS;
                 case BlockedUser block -> isPut ? Stage.ADD_BANS : Stage.REMOVE_BANS;
                 case RoleMember member -> isPut ? Stage.ADD_ROLES : Stage.REMOVE_ROLES;
                 case null, default -> isPut ? Stage.ADD_GRANTS : Stage.REMOVE_GRANTS;
-            };
-        }
-
-        boolean restricts(int metadataVersion) {
-            return switch (stage()) {
-                case ADD_BANS ->
-                    AccessEntryValidator.refusal(entry.orElseThrow(), metadataVersion)
-                            .isEmpty();
-                case REMOVE_GRANTS -> entry.isPresent();
-                // A role may have denials as well as grants.
-                case ADD_ROLES, REMOVE_ROLES, ADD_GRANTS, REMOVE_BANS -> false;
             };
         }
     }
@@ -72,23 +77,69 @@ public final class MirrorAclChangePlanner {
 
     /** The commands, which must be submitted one after the other; none if the source has changed nothing. */
     public static List<MirrorChange.CopyAccess> changes(
-            String mirror, FollowedAccess followed, List<AccessEntry> source, Collection<AccessEntry> here) {
-        return commands(mirror, followed, steps(followed.seen(), source, here));
+            String mirror,
+            FollowedAccess followed,
+            List<AccessEntry> source,
+            Collection<AccessEntry> here,
+            PromotedTopicAcls promoted) {
+        return commands(mirror, followed, steps(followed.seen(), source, here, promoted));
     }
 
     /**
-     * The part of {@link #changes} that admits no more users than before: revocations, and the denials and blocks that
-     * this metadata version enforces. It is safe to copy while the rest is refused.
+     * The part of {@link #changes} that takes a right away, as far as this metadata version enforces it. It is copied while
+     * the rest is refused. Each command stands alone, and none that only removes can be refused for its entries.
      */
     public static List<MirrorChange.CopyAccess> restrictions(
             String mirror,
             FollowedAccess followed,
             List<AccessEntry> source,
             Collection<AccessEntry> here,
+            PromotedTopicAcls promoted,
             int metadataVersion) {
-        List<Step> steps = steps(followed.seen(), source, here);
-        steps.removeIf(step -> !step.restricts(metadataVersion));
-        return commands(mirror, followed, steps);
+        Predicate<Step> restricts = restricting(here, source, metadataVersion);
+        return steps(followed.seen(), source, here, promoted).stream()
+                .filter(step -> step.entry().isPresent() && restricts.test(step))
+                .filter(step -> !step.isPut()
+                        || AccessEntryValidator.refusal(step.entry().get(), metadataVersion)
+                                .isEmpty())
+                .collect(Collectors.groupingBy(Step::stage, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(ofStage -> commands(mirror, followed, ofStage).stream())
+                .toList();
+    }
+
+    /** A role may have denials as well as grants, so joining it can take a right away, and so can leaving it. */
+    private static Predicate<Step> restricting(
+            Collection<AccessEntry> here, List<AccessEntry> source, int metadataVersion) {
+        Map<Boolean, Set<String>> principalsByDenial = Stream.concat(here.stream(), source.stream())
+                .filter(AccessRule.class::isInstance)
+                .map(AccessRule.class::cast)
+                .collect(Collectors.partitioningBy(
+                        AccessRule::isDeny, Collectors.mapping(AccessRule::principal, Collectors.toSet())));
+        // A role with a denial that has no effect here would give its new member only the grants.
+        Set<String> withIneffectiveDenial = source.stream()
+                .filter(entry -> entry instanceof AccessRule rule
+                        && rule.isDeny()
+                        && AccessEntryValidator.refusal(rule, metadataVersion).isPresent())
+                .map(entry -> ((AccessRule) entry).principal())
+                .collect(Collectors.toSet());
+        Set<String> keysHere = here.stream().map(AccessEntry::key).collect(Collectors.toSet());
+        return step -> switch (step.entry().orElseThrow()) {
+            case RoleMember member -> {
+                boolean denies = principalsByDenial.get(true).contains(Names.ROLE + member.role());
+                boolean grants = principalsByDenial.get(false).contains(Names.ROLE + member.role());
+                yield step.isPut()
+                        ? denies && !(grants && withIneffectiveDenial.contains(Names.ROLE + member.role()))
+                        : grants || !denies;
+            }
+            // A new password ends the former one.
+            case StoredPassword password -> !step.isPut() || keysHere.contains(password.key());
+            default ->
+                step.stage() == Stage.ADD_BANS
+                        || step.stage() == Stage.REMOVE_GRANTS
+                        || step.stage() == Stage.KEEP_FOR_PROMOTED;
+        };
     }
 
     /**
@@ -110,13 +161,18 @@ public final class MirrorAclChangePlanner {
                     mirror,
                     followed.scope(),
                     new MetadataCommand.AlterAccess(entries(byPut.get(true)), entries(byPut.get(false))),
-                    byPut.get(true).stream().map(Step::fingerprint).toList(),
-                    byPut.get(false).stream().map(Step::fingerprint).toList()));
+                    fingerprints(byPut.get(true)),
+                    fingerprints(byPut.get(false))));
         }
         return changes;
     }
 
-    private static List<Step> steps(Set<Long> seen, List<AccessEntry> source, Collection<AccessEntry> here) {
+    private static List<Step> steps(
+            Set<Long> seen, List<AccessEntry> atSource, Collection<AccessEntry> here, PromotedTopicAcls promoted) {
+        List<AccessEntry> source = atSource.stream()
+                .flatMap(entry -> seen.contains(fingerprint(entry)) ? Stream.of(entry) : promoted.insteadOfAdded(entry))
+                .distinct()
+                .toList();
         List<Step> steps = new ArrayList<>();
         SortedSet<Long> gone = new TreeSet<>(seen);
         Set<String> withNewPassword = new HashSet<>();
@@ -135,11 +191,27 @@ public final class MirrorAclChangePlanner {
             // The former password would otherwise still authenticate with the other mechanism.
             boolean isOutdated = entry instanceof StoredPassword password && withNewPassword.contains(password.user());
             if (gone.remove(fingerprint) || isOutdated) {
-                steps.add(new Step(false, Optional.of(entry), fingerprint));
+                steps.addAll(removal(entry, fingerprint, promoted.keptOfRemoved(entry)));
             }
         }
         gone.forEach(fingerprint -> steps.add(new Step(false, Optional.empty(), fingerprint)));
         return steps;
+    }
+
+    private static List<Step> removal(AccessEntry entry, long fingerprint, List<AccessEntry> kept) {
+        if (kept.contains(entry)) {
+            return List.of(new Step(false, Optional.empty(), fingerprint));
+        }
+        List<Step> steps = new ArrayList<>(List.of(new Step(false, Optional.of(entry), fingerprint)));
+        kept.forEach(own -> steps.add(new Step(true, Optional.of(own), OptionalLong.empty())));
+        return steps;
+    }
+
+    private static List<Long> fingerprints(List<Step> steps) {
+        return steps.stream()
+                .flatMapToLong(step -> step.fingerprint().stream())
+                .boxed()
+                .toList();
     }
 
     /** The entries here for whose keys the source has none. */

@@ -3,7 +3,6 @@ package io.lograft.broker.mirror;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverActions.Access;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
@@ -13,11 +12,9 @@ import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.Deletion;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +24,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
 
 /**
  * Makes a mirror's topics (read-only copies from a source cluster) writable. This change-over is either a planned
@@ -168,6 +164,14 @@ public final class MirrorChangeOver {
     }
 
     private void checkAllMirrored(ChangeOverActions.SyncedTopics synced) {
+        List<String> deleted =
+                synced.deleted().stream().filter(topics::containsKey).toList();
+        if (!deleted.isEmpty()) {
+            throw request.refusal(
+                    "the source no longer has or shows these topics: " + Amount.some(deleted) + ". For each, "
+                            + SourceClusterMetadata.cureOfDeletion(
+                                    mirror.name(), deleted.size() == 1 ? deleted.getFirst() : "NAME"));
+        }
         // An ended mirror would never copy a topic that could not be created here, or is newer than the request.
         List<String> left = synced.copied().stream()
                 .filter(name -> !topics.containsKey(name))
@@ -328,23 +332,21 @@ public final class MirrorChangeOver {
 
     /** Skips the schema ids that the source may have given, before this cluster gives any. */
     private void skipSchemaIds() {
-        if (jumps(actions.image()) && !mirror.source().registryUrl().isEmpty()) {
-            retries.run(() -> actions.skipSchemaIds(1 + jumpsOfSource(actions.image())), ChangeOverRetries::mayPass);
+        if (completion().jumps() && !mirror.source().registryUrl().isEmpty()) {
+            retries.run(() -> actions.skipSchemaIds(1 + completion().jumpsOfSource()), ChangeOverRetries::mayPass);
         }
     }
 
     /** Its outcome may be unknown, so it decides itself whether a failure is undone. */
     private void makeWritable() {
         Check.that(hasBegun, "a change-over changes topics before it has stored a step");
-        noteWhatIsLeftBehind();
+        notes.addAll(completion().notesOnWhatIsLeft(open));
         long endMs = Math.max(request.deadlineMs(), actions.nowMs() + COMPLETE_MS);
         while (true) {
             try {
+                ChangeOverCompletion completion = completion();
                 actions.submit(log.complete(
-                        request.goal(),
-                        byTopic(MirrorPartitionReport::endOffset),
-                        request.endsMirror(),
-                        farSourceEnds(actions.image())));
+                        request.goal(), completion.endOffsets(), request.endsMirror(), completion.farSourceEnds()));
                 return;
             } catch (RequestFailedException failure) {
                 if (!ChangeOverRetries.mayPass(failure.code())) {
@@ -357,31 +359,6 @@ public final class MirrorChangeOver {
                 }
                 actions.sleep(ChangeOverRetries.POLL_MS);
             }
-        }
-    }
-
-    private void noteWhatIsLeftBehind() {
-        ClusterImage image = actions.image();
-        if (!open.isEmpty()) {
-            notes.add("the source still accepts records for " + Amount.some(List.copyOf(open))
-                    + ". Those that are written there from now on are not copied");
-        }
-        if (request.isFailover() && !topics.isEmpty()) {
-            notes.add("the source was not asked. What it accepted after the end offsets is missing here, and a"
-                    + " transaction may be here only in part");
-            notes.add(
-                    jumps(image)
-                            ? "new records get offsets far above the end offsets, so these partitions reuse no offset of the source"
-                            : "below metadata version " + Feature.OFFSET_JUMPS.version()
-                                    + ", the offsets and schema ids of the missing records are used again");
-        }
-        // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
-        List<String> left = image.mirrors().progress(mirror.name()).frozen().stream()
-                .filter(topic -> topics.containsKey(topic) ? request.isFailover() : request.endsMirror())
-                .toList();
-        if (!left.isEmpty()) {
-            notes.add("an earlier promotion may have left read.only=true on these topics of the source: "
-                    + Amount.some(left));
         }
     }
 
@@ -447,36 +424,8 @@ public final class MirrorChangeOver {
         return new TreeSet<>(topics.keySet());
     }
 
-    private boolean jumps(ClusterImage image) {
-        return request.isFailover() && image.supports(Feature.OFFSET_JUMPS);
-    }
-
-    /** The source's schema ids have jumped with its offsets, and no schema from after that need have been copied. */
-    private int jumpsOfSource(ClusterImage image) {
-        return topics.values().stream()
-                .flatMap(id -> image.topic(id).stream())
-                .mapToInt(topic -> topic.growth().gapsOf(0).bounds().size() / 2)
-                .max()
-                .orElse(0);
-    }
-
-    /** The topics whose jump would be the same are left out, which keeps the command small. */
-    private SortedMap<TopicId, List<Long>> farSourceEnds(ClusterImage image) {
-        SortedMap<TopicId, List<Long>> ends = byTopic(MirrorPartitionReport::sourceEndOffset);
-        ends.keySet()
-                .retainAll(copies.stream()
-                        .filter(copy -> jumps(image)
-                                && copy.sourceEndOffset() / OffsetGaps.STEP > copy.endOffset() / OffsetGaps.STEP)
-                        .map(copy -> topics.get(copy.partition().topic()))
-                        .toList());
-        return ends;
-    }
-
-    private SortedMap<TopicId, List<Long>> byTopic(ToLongFunction<MirrorPartitionReport> offset) {
-        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
-        topics.values().forEach(id -> ends.put(id, new ArrayList<>()));
-        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(offset.applyAsLong(copy)));
-        return ends;
+    private ChangeOverCompletion completion() {
+        return new ChangeOverCompletion(actions.image(), request, topics, copies);
     }
 
     private RequestFailedException unknownOutcome(RequestFailedException error) {

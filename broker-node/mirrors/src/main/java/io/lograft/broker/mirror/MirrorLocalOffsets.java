@@ -38,8 +38,13 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
      * A group's committed offset, or the offset of a queue's oldest unfinished record.
      *
      * @param expiredCount the unfinished records that a queue has passed because they were deleted
+     * @param isOwn true if a consumer, a worker or an operator of this cluster has set it, and not a mirror
      */
-    public record Offset(Group group, TopicPartition partition, long offset, long expiredCount) {}
+    public record Offset(Group group, TopicPartition partition, long offset, long expiredCount, boolean isOwn) {
+        public Offset(Group group, TopicPartition partition, long offset, long expiredCount) {
+            this(group, partition, offset, expiredCount, false);
+        }
+    }
 
     /**
      * What a group or queue skips because it was deleted.
@@ -131,14 +136,23 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
 
     /** Returns sentences that say which readers of these promoted topics have the source's offsets, and which do not. */
     List<String> notesAfterPromotion(Set<String> topics, Collection<String> copiedGroups) {
-        List<String> others = offsets.stream()
+        List<Offset> others = offsets.stream()
                 .filter(offset -> topics.contains(offset.partition().topic()))
-                .map(offset -> offset.group().name())
-                .filter(name -> !copiedGroups.contains(name))
+                .filter(offset -> !copiedGroups.contains(offset.group().name()))
                 .toList();
-        return Stream.concat(
-                        noteOn(copiedGroups, "these groups continue at the source's offsets").stream(),
-                        noteOn(others, "these groups continue at offsets that are not the source's").stream())
+        Set<String> moved = others.stream()
+                .filter(offset -> offset.isOwn() || offset.group().hasMembers())
+                .map(offset -> offset.group().name())
+                .collect(Collectors.toSet());
+        List<String> outdated = others.stream()
+                .map(offset -> offset.group().name())
+                .filter(name -> !moved.contains(name))
+                .toList();
+        return Stream.of(
+                        noteOn(copiedGroups, "these groups continue at the source's offsets"),
+                        noteOn(moved, "these groups have moved here already, and continue where they are"),
+                        noteOn(outdated, "these groups continue at offsets that are not the source's"))
+                .flatMap(Optional::stream)
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import com.google.re2j.PatternSyntaxException;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.group.RegexSizeEstimator;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorTopicSelector;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -20,12 +21,20 @@ public final class MirrorNameFilter {
     private final List<Pattern> topics;
     private final List<Pattern> excludedTopics;
     private final List<Pattern> groups;
+    private final MirrorTopicSelector selector;
 
     /** Throws {@link RequestFailedException} for a pattern that is not valid. */
     public MirrorNameFilter(Mirror.Selection selection) {
         topics = compiled(selection.topics());
         excludedTopics = compiled(selection.excludedTopics());
         groups = compiled(selection.groups());
+        selector = new MirrorTopicSelector(selection);
+    }
+
+    /** Throws as the constructor does. */
+    public static void validate(Mirror.Selection selection) {
+        List.of(selection.topics(), selection.excludedTopics(), selection.groups())
+                .forEach(MirrorNameFilter::compiled);
     }
 
     private static List<Pattern> compiled(List<String> patterns) {
@@ -56,9 +65,12 @@ public final class MirrorNameFilter {
 
     /** A cluster's own topics are never copied. Others that begin with two underscores need a pattern. */
     public boolean selectsTopic(SourceClusterMetadata.Topic topic) {
-        String name = topic.name();
-        boolean isChosen = topics.isEmpty() ? !name.startsWith("__") : matches(topics, name);
-        return isChosen && !topic.isInternal() && !matches(excludedTopics, name);
+        return !topic.isInternal() && selector.selects(topic.name());
+    }
+
+    /** Returns true for a topic that is left out only because its name begins with two underscores. */
+    public boolean overlooksTopic(SourceClusterMetadata.Topic topic) {
+        return !topic.isInternal() && selector.overlooks(topic.name());
     }
 
     public boolean selectsGroup(String name) {

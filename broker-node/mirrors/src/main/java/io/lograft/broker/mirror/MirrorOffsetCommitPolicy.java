@@ -5,6 +5,7 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,19 +17,19 @@ import java.util.TreeMap;
  * <ul>
  *   <li>An offset is capped at the end of the records copied so far. Otherwise a consumer that fails over to this
  *       cluster would be out of range, and reset its position.
- *   <li>Once a group's consumers have moved to this cluster, the group's old offsets at the source do not overwrite its
- *       progress here, even while the group has no members.
+ *   <li>A mirror replaces only the offsets that a mirror has committed. Once a consumer or an operator has committed one
+ *       here, the group has moved, and the source no longer changes that offset.
  * </ul>
  *
- * <p>An offset that a mirror has committed is no such progress, so it also follows a source that has gone back, as after a
- * reset or an unclean election. Below metadata version 8 such an offset has no mark, and is recognized only by the last
- * source offset that this policy has handled. Does no I/O. Not thread-safe.
+ * <p>A mirrored offset also follows a source that has gone back, as after a reset or an unclean election. Below metadata
+ * version 8 it has no mark. It is then recognized only by the last source offset that this policy has handled, and any
+ * offset below the source's is replaced. Does no I/O. Not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     private static final long RENEWAL_MS_MAX = 3_600_000;
     private static final int RENEWALS_PER_RETENTION = 8;
 
-    private record Handled(Position position, long atMs) {}
+    private record Handled(Position position, long atMs, boolean isMarked) {}
 
     /** A group's offset in this cluster, and whether a mirror has committed it. */
     public record LocalOffset(long offset, boolean isMirrored) {}
@@ -44,10 +45,19 @@ public final class MirrorOffsetCommitPolicy {
     private final Map<String, Map<TopicPartition, Seen>> ahead = new HashMap<>();
 
     private Map<String, TopicId> topicIds = Map.of();
+    private boolean hasMarks;
+
+    /** The partitions in which a group has an offset of its own. They are compared in each round, as it may be deleted. */
+    private final Map<String, Set<TopicPartition>> own = new HashMap<>();
 
     /** Takes this cluster's {@code offsets.retention.minutes}. */
     public MirrorOffsetCommitPolicy(Duration offsetsRetention) {
         renewalMs = Math.min(RENEWAL_MS_MAX, offsetsRetention.toMillis() / RENEWALS_PER_RETENTION);
+    }
+
+    /** From now on, the commits have a mark. The offsets that were copied without one are due again. */
+    public void useMarks() {
+        hasMarks = true;
     }
 
     /** Takes the ids of the topics here. A topic that was recreated has lost its offsets, so they are due again. */
@@ -75,7 +85,10 @@ public final class MirrorOffsetCommitPolicy {
             if (position.offset() >= 0 && ends.containsKey(partition)) {
                 Position clamped = new Position(Math.min(position.offset(), ends.get(partition)), position.metadata());
                 Handled last = last(group, partition);
-                if (last == null || !last.position().equals(clamped) || nowMs - last.atMs() >= renewalMs) {
+                if (last == null
+                        || last.isMarked() != hasMarks
+                        || !last.position().equals(clamped)
+                        || nowMs - last.atMs() >= renewalMs) {
                     due.put(partition, clamped);
                 }
             }
@@ -98,9 +111,12 @@ public final class MirrorOffsetCommitPolicy {
         Map<TopicPartition, Seen> before = ahead.getOrDefault(group, Map.of());
         Map<TopicPartition, Seen> waiting = new HashMap<>();
         Map<TopicPartition, Position> commits = new TreeMap<>();
+        Set<TopicPartition> kept = new HashSet<>();
         due.forEach((partition, wanted) -> {
             LocalOffset local = here.get(partition);
-            if (replaces(wanted, last(group, partition), local)) {
+            if (isOwn(last(group, partition), local)) {
+                kept.add(partition);
+            } else if (replaces(wanted, last(group, partition), local)) {
                 commits.put(partition, wanted);
             } else if (local.isMirrored()) {
                 Seen known = before.get(partition);
@@ -113,7 +129,15 @@ public final class MirrorOffsetCommitPolicy {
             }
         });
         ahead.put(group, waiting);
+        own.put(group, kept);
         return commits;
+    }
+
+    private boolean isOwn(Handled last, LocalOffset here) {
+        return hasMarks
+                && here != null
+                && !here.isMirrored()
+                && (last == null || last.isMarked() || last.position().offset() != here.offset());
     }
 
     private static boolean replaces(Position wanted, Handled last, LocalOffset here) {
@@ -128,8 +152,10 @@ public final class MirrorOffsetCommitPolicy {
     public void done(String group, Map<TopicPartition, Position> due, long nowMs) {
         Map<TopicPartition, Handled> ofGroup = handled.computeIfAbsent(group, first -> new HashMap<>());
         due.forEach((partition, position) -> {
-            if (!ahead.getOrDefault(group, Map.of()).containsKey(partition)) {
-                ofGroup.put(partition, new Handled(position, nowMs));
+            if (own.getOrDefault(group, Set.of()).contains(partition)) {
+                ofGroup.remove(partition);
+            } else if (!ahead.getOrDefault(group, Map.of()).containsKey(partition)) {
+                ofGroup.put(partition, new Handled(position, nowMs, hasMarks));
             }
         });
     }
@@ -142,10 +168,16 @@ public final class MirrorOffsetCommitPolicy {
         return last(group, partition) != null;
     }
 
+    /** Returns true if the last comparison has found an offset that the group has committed here. */
+    public boolean hasMoved(String group) {
+        return !own.getOrDefault(group, Set.of()).isEmpty();
+    }
+
     /** Forgets the groups that the source no longer has. */
     public void retain(Set<String> groups) {
         handled.keySet().retainAll(groups);
         ahead.keySet().retainAll(groups);
+        own.keySet().retainAll(groups);
     }
 
     /** Returns the last handled offset, or null. */

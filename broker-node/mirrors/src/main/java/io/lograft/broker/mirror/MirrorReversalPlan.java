@@ -191,9 +191,7 @@ public record MirrorReversalPlan(
                 kept.add(offset.group().name());
             } else {
                 long to = Math.min(wanted.getAsLong(), copiesAgain ? start : Long.MAX_VALUE);
-                if (to < offset.offset() || offset.group().isQueue()) {
-                    plan.move(offset, Math.min(to, offset.offset()));
-                }
+                plan.move(offset, Math.min(to, offset.offset()));
             }
         }
         MirrorLocalOffsets.noteOn(
@@ -254,13 +252,11 @@ public record MirrorReversalPlan(
         }
     }
 
-    /** A queue is also reset to the offset that it has, because it has finished records above that. */
+    /** An offset that stays is set too. That hands it over to the mirror, and a queue has finished records above it. */
     private void move(Offset from, long to) {
         if (from.offset() != to) {
             replaced.add(from);
         }
-        if (from.offset() != to || from.group().isQueue()) {
-            moves.computeIfAbsent(from.group(), first -> new TreeMap<>()).put(from.partition(), to);
-        }
+        moves.computeIfAbsent(from.group(), first -> new TreeMap<>()).put(from.partition(), to);
     }
 }

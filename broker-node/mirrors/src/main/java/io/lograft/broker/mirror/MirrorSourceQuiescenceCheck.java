@@ -22,13 +22,15 @@ final class MirrorSourceQuiescenceCheck {
     /** Returns why the topics are not idle yet (recent writes, or an open transaction), or empty once they are. */
     Optional<String> check(ChangeOverActions.SourceEnds source, long nowMs) {
         if (!source.highWatermarks().equals(ends)) {
-            lastMoved = differing(source.highWatermarks(), ends);
+            lastMoved = ends.isEmpty() ? List.of() : differing(source.highWatermarks(), ends);
             movedAtMs = nowMs;
             ends = source.highWatermarks();
         }
         if (!ends.isEmpty() && nowMs - movedAtMs < QUIET_MS) {
             return Optional.of(
-                    "producers still write to " + Amount.some(lastMoved) + " at the source; stop them first");
+                    lastMoved.isEmpty()
+                            ? "the source must stand still for " + Amount.ofSeconds(QUIET_MS / 1_000)
+                            : "producers still write to " + Amount.some(lastMoved) + " at the source; stop them first");
         }
         return some(differing(ends, source.stableOffsets()))
                 .map(open -> "a transaction is open in " + open + " at the source");

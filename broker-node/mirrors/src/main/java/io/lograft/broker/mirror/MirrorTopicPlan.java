@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -53,7 +54,15 @@ public sealed interface MirrorTopicPlan {
     /** It was promoted or failed over, and belongs to this cluster now. */
     record Ended() implements MirrorTopicPlan {}
 
-    record Skip(String reason) implements MirrorTopicPlan {}
+    /** It cannot be copied until the operator acts. */
+    record Skip(String reason, String cure) implements MirrorTopicPlan {}
+
+    /** Returns the link of the topic of this name, if it is or was copied from that cluster, by whichever mirror. */
+    static Optional<TopicLink> linkTo(ClusterImage image, String name, String clusterId) {
+        return image.topic(name)
+                .flatMap(topic -> image.mirrors().link(topic.id()))
+                .filter(link -> link.origin().clusterIds().getLast().equals(clusterId));
+    }
 
     /**
      * A topic as the source shows it.
@@ -69,16 +78,20 @@ public sealed interface MirrorTopicPlan {
         Optional<TopicImage> present = image.topic(name);
         Optional<TopicLink> own = present.flatMap(topic -> image.mirrors().link(topic.id()))
                 .filter(link -> link.mirror().equals(mirror.name()));
-        if (own.isPresent() && !own.get().isReadOnly()) {
+        if (own.filter(link -> !link.isReadOnly()).isPresent()
+                || image.mirrors().progress(mirror.name()).deletedTopics().contains(name)) {
             return new Ended();
         }
         if (!offer.settings().refusal().isEmpty()) {
-            return new Skip("its settings cannot be read: " + offer.settings().refusal());
+            return new Skip(
+                    "its settings cannot be read: " + offer.settings().refusal(),
+                    "at the source, give the mirror's user DescribeConfigs on it");
         }
         MirroredTopicConfig settings = MirroredTopicConfig.of(offer.settings(), image.metadataVersion());
         if (own.isPresent()) {
             return view.replacement(mirror, own.get(), name)
-                    .<MirrorTopicPlan>map(Skip::new)
+                    .<MirrorTopicPlan>map(reason -> new Skip(
+                            reason, "delete it here with \"lograft topic delete " + name + "\" to copy it again"))
                     .orElseGet(() -> new Follow(
                             present.get().partitions().size()
                                     < offer.topic().leaders().size(),
@@ -103,14 +116,19 @@ public sealed interface MirrorTopicPlan {
                 .map(link -> isOutdated(
                                 link, offer, image.mirrors().link(present.get().id()))
                         ? new Skip(
-                                "it was mirrored back from the source already, so this cluster has the newer records")
+                                "it was mirrored back from the source already, so this cluster has the newer records",
+                                "leave it out with: " + MirrorOwnership.commandToExclude(mirror.name(), name))
                         : (MirrorTopicPlan) new Reverse(
                                 present.get().id(),
                                 origin,
                                 sharedEnds(link),
                                 link.findings().caughtUpAtMs(),
                                 mayMissTombstones(link, settings, wallMs)))
-                .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
+                .orElseGet(() -> new Skip(
+                        "a topic of this name exists here",
+                        "delete it with \"lograft topic delete " + name
+                                + "\", and the mirror creates it; or keep it with: "
+                                + MirrorOwnership.commandToExclude(mirror.name(), name)));
     }
 
     /**

@@ -79,6 +79,11 @@ public record MirroredQueueSyncPlan(
                 .filter(id -> image.partition(id).isPresent());
     }
 
+    /** Returns sentences about the settings of a source's queue that cannot work here. */
+    public static List<String> notesOn(ClusterImage image, String name, Map<String, String> atSource) {
+        return withoutStarts(image, name, atSource).notes();
+    }
+
     private static MirroredQueueSyncPlan withoutStarts(ClusterImage image, String name, Map<String, String> atSource) {
         MirroredQueueSyncPlan copy = new MirroredQueueSyncPlan(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
         String queue = "queue " + TopicNameAndConfigValidator.abbreviate(name);

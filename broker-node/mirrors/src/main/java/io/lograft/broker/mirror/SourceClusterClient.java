@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -63,11 +64,33 @@ public interface SourceClusterClient extends AutoCloseable {
      *
      * @param offsets for a queue, every record below is finished. An offset is -1 if it is not known
      * @param settings those of a queue that are no defaults
+     * @param drained the partitions in which a queue has no lag. Kafka tells that before it moves the offset
      */
     record GroupState(
-            boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind, Map<String, String> settings) {
+            boolean hasMembers,
+            Map<TopicPartition, Position> offsets,
+            Kind kind,
+            Map<String, String> settings,
+            Set<TopicPartition> drained) {
+        public GroupState(
+                boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind, Map<String, String> settings) {
+            this(hasMembers, offsets, kind, settings, Set.of());
+        }
+
         public GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind) {
             this(hasMembers, offsets, kind, Map.of());
+        }
+
+        /** Returns this queue with its drained partitions at these stable offsets, which were read before it. */
+        public GroupState advancedTo(Map<TopicPartition, Long> stableOffsets) {
+            Map<TopicPartition, Position> advanced = new TreeMap<>(offsets);
+            for (TopicPartition partition : drained) {
+                long finished = stableOffsets.getOrDefault(partition, -1L);
+                advanced.computeIfPresent(
+                        partition,
+                        (same, at) -> at.offset() >= 0 && at.offset() < finished ? new Position(finished, "") : at);
+            }
+            return new GroupState(hasMembers, advanced, kind, settings, drained);
         }
 
         /** A group is forbidden if the source lists it, but does not let the mirror's user describe it. */
@@ -83,8 +106,21 @@ public interface SourceClusterClient extends AutoCloseable {
      *
      * @param foreign those that have no form here, as text
      * @param foreignDenials those of them that deny something about a topic, a group or a transactional id
+     * @param areEnforced false if the source has no authorizer
      */
-    record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {}
+    record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials, boolean areEnforced) {
+        public Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {
+            this(rules, foreign, foreignDenials, true);
+        }
+    }
+
+    /** An idempotent or transactional producer that has written to a partition. */
+    record Producer(
+            TopicPartition partition,
+            long id,
+            Optional<String> transactionalId,
+            long lastTimestampMs,
+            boolean isInTransaction) {}
 
     /** Fetches the source's metadata for all topics. */
     CompletableFuture<SourceClusterMetadata> view();
@@ -102,6 +138,15 @@ public interface SourceClusterClient extends AutoCloseable {
     CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge);
 
     CompletableFuture<Map<String, Settings>> settings(int broker, Collection<String> topics);
+
+    /** Returns the settings of a broker. One whose value is secret has an empty one. */
+    CompletableFuture<Settings> brokerSettings(int broker);
+
+    /** Returns the producers of partitions that the broker leads, as far as it tells them. Kafka before 3.0 does not. */
+    CompletableFuture<List<Producer>> producers(int broker, List<TopicPartition> partitions);
+
+    /** Returns the principal as which this client signs in, if its settings show that. */
+    Optional<String> principal();
 
     /** Sets a setting of a topic, or removes it if the value is empty. A lasting refusal has POLICY_VIOLATION. */
     CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value);

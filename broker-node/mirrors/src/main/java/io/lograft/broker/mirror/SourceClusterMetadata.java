@@ -42,6 +42,17 @@ public record SourceClusterMetadata(
                 .filter(leader -> brokers.contains(leader.broker()));
     }
 
+    /** Returns true if the source neither has the topic nor refuses to describe it. It hides some topics in this way too. */
+    public boolean lacks(String topic) {
+        return !topics.containsKey(topic) && !refusals.containsKey(topic);
+    }
+
+    /** What an operator can do about a mirrored topic that the source {@link #lacks}. */
+    public static String cureOfDeletion(String mirror, String topic) {
+        return "delete the copy with \"lograft topic delete " + topic + "\", or keep it with \"lograft mirror failover "
+                + mirror + " --topic=" + topic + "\"";
+    }
+
     /** Why {@link #leader} is empty. */
     public String absence(TopicPartition partition) {
         return topics.containsKey(partition.topic())

@@ -7,6 +7,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
+import io.lograft.access.RoleMember;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.Feature;
@@ -97,11 +98,41 @@ final class MirrorAclChangePlannerTest {
                         model.progress().access(),
                         source,
                         model.image().access().values(),
+                        PromotedTopicAcls.NONE,
                         Feature.SUBNET_ACLS.version() - 1)
                 .forEach(change -> assertThat(model.change(change).message()).isEmpty());
 
         assertThat(model.image().access().values()).containsExactlyInAnyOrder(BOB.denying(), block);
         assertThat(copy(BOB, block)).as("once the source is corrected").containsExactlyInAnyOrder(BOB, block);
+    }
+
+    @Test
+    void whileTheRestIsRefusedMembersLoseTheirRightsAndOldPasswordsEnd() {
+        AccessRule ofPayroll = AccessRule.allow("Role:payroll", Operation.READ, "topic:pay");
+        AccessRule ofBanned =
+                AccessRule.allow("Role:banned", Operation.ALL, "topic:*").denying();
+        RoleMember staysBanned = new RoleMember("banned", "eve");
+        RoleMember newlyBanned = new RoleMember("banned", "dave");
+        StoredPassword changed = password(Scram.SHA_256, 2);
+        copy(
+                ofPayroll,
+                ofBanned,
+                staysBanned,
+                new RoleMember("payroll", "carol"),
+                new RoleMember("admin", "carol"),
+                password(Scram.SHA_256, 1));
+
+        MirrorAclChangePlanner.restrictions(
+                        MIRROR,
+                        model.progress().access(),
+                        List.of(ofPayroll, ofBanned, newlyBanned, changed, new RoleMember("payroll", "frank")),
+                        model.image().access().values(),
+                        PromotedTopicAcls.NONE,
+                        Feature.TOKEN_GROUPS.version() - 1)
+                .forEach(change -> assertThat(model.change(change).message()).isEmpty());
+
+        assertThat(model.image().access().values())
+                .containsExactlyInAnyOrder(ofPayroll, ofBanned, staysBanned, newlyBanned, changed);
     }
 
     private Collection<AccessEntry> copy(AccessEntry... source) {
@@ -115,7 +146,8 @@ final class MirrorAclChangePlannerTest {
                 MIRROR,
                 model.progress().access(),
                 source,
-                model.image().access().values());
+                model.image().access().values(),
+                PromotedTopicAcls.NONE);
     }
 
     /** A change without fingerprints is like one by an operator. */

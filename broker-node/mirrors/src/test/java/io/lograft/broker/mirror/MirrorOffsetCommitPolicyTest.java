@@ -87,6 +87,28 @@ class MirrorOffsetCommitPolicyTest {
     }
 
     @Test
+    void anOffsetThatWasCommittedHereStaysUntilItIsDeletedAlsoBehindTheSources() {
+        policy.useMarks();
+        copy(40, 100);
+        here.put(ORDERS, new LocalOffset(40, false));
+
+        assertThat(copy(60, 100)).isEmpty();
+        assertThat(policy.hasMoved("g")).isTrue();
+        here.clear();
+        assertThat(copy(60, 100)).contains(60L);
+        assertThat(policy.hasMoved("g")).isFalse();
+    }
+
+    @Test
+    void anOffsetThatWasCopiedBeforeThereWereMarksGetsOneAtOnce() {
+        copy(40, 100);
+        here.put(ORDERS, new LocalOffset(40, false));
+        policy.useMarks();
+
+        assertThat(copy(40, 100)).contains(40L);
+    }
+
+    @Test
     void aNegativeOffsetIsNoPosition() {
         assertThat(copy(-1, 100)).isEmpty();
     }

@@ -260,6 +260,11 @@ final class ModelChangeOver {
         }
 
         @Override
+        public void showWait(String reason) {
+            assertThat(reason).isNotBlank();
+        }
+
+        @Override
         public void submit(List<MirrorChange> changes) {
             boolean completes = changes.stream().anyMatch(MirrorChange.Complete.class::isInstance);
             run.perform(completes ? Action.COMPLETE : Action.STORE, () -> {
@@ -283,6 +288,7 @@ final class ModelChangeOver {
                                             !TOPICS.contains(name) || link(name).isReadOnly())
                                     .toList(),
                             skipped,
+                            List.of(),
                             List.of()));
         }
 

@@ -13,14 +13,23 @@ import java.util.function.Supplier;
  *
  * @param copies the partitions that this broker leads, by mirror
  * @param overdueSyncsMs for how long the copying of offsets, topics and ACLs has been due, by mirror and part
+ * @param uncopiedTopics why selected topics are not copied, by mirror and topic
  */
 public record MirrorHealthObserver(
         Supplier<Map<String, List<MirrorPartitionReport>>> copies,
-        Supplier<Map<String, Map<String, Long>>> overdueSyncsMs)
+        Supplier<Map<String, Map<String, Long>>> overdueSyncsMs,
+        Supplier<Map<String, Map<String, String>>> uncopiedTopics)
         implements BrokerHealthObserver.Source {
     @Override
     public void observe(HealthObservations observations) {
         copies.get().forEach((mirror, partitions) -> partitions.forEach(copy -> observe(mirror, copy, observations)));
+        uncopiedTopics
+                .get()
+                .forEach((mirror, topics) -> topics.forEach((topic, reason) -> observations.addCondition(
+                        Problem.MIRROR_FAILED,
+                        Optional.empty(),
+                        "the copying of topic " + topic + " by mirror " + mirror,
+                        reason)));
         overdueSyncsMs
                 .get()
                 .forEach((mirror, parts) -> parts.forEach((part, overdueMs) -> observations.addDelay(

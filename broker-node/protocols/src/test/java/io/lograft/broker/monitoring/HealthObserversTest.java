@@ -62,7 +62,14 @@ class HealthObserversTest {
         MirrorPartitionReport copy =
                 new MirrorPartitionReport(new TopicPartition("orders", 0), state, 1, 9, 900_000, "", 0);
         return new MirrorHealthObserver(
-                () -> Map.of("east", List.of(copy)), () -> Map.of("east", Map.of("offsets", 1_000L)));
+                () -> Map.of("east", List.of(copy)), () -> Map.of("east", Map.of("offsets", 1_000L)), Map::of);
+    }
+
+    @Test
+    void aSelectedTopicThatIsNotCopiedIsAFailureOfItsMirror() {
+        assertThat(pass(new MirrorHealthObserver(
+                        Map::of, Map::of, () -> Map.of("east", Map.of("orders", "it exists")))))
+                .containsExactly("MIRROR_FAILED the copying of topic orders by mirror east 0");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.MirrorCommandHandler;
+import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.image.ClusterImage;
@@ -130,7 +131,10 @@ public final class TopicAdminService {
                 .max(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
                 .map(DeletedTopicRecord::partitionCount)
                 .orElse(0);
-        return create(name, partitionCount, 0, Map.of(), false);
+        // A client asks again and again while it waits for a mirror's topic, which must not fill the metadata log.
+        return MirrorOwnership.checkNewName(image.get(), name)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> create(name, partitionCount, 0, Map.of(), false));
     }
 
     /** Creates a topic with an explicit replica list for each partition, preferred leader first. */

@@ -232,7 +232,10 @@ final class QueueRedriveTest {
         kill(orders, 2);
         redrive();
 
-        bench.run(orders, new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.allFrom(2), true));
+        bench.run(
+                orders,
+                new QueuePartitionAdminOperation.Reset(
+                        UnfinishedQueueRecords.allFrom(2), QueuePartitionAdminOperation.Reset.Cause.WAY_BACK));
         committed.clear();
         assertThat(redrive()).as("with the stored position").containsExactly(0L, 0L, 0L);
         committed.clear();

@@ -63,6 +63,7 @@ public final class QueuePartitionCore {
     private int turn;
 
     private boolean isCutShort;
+    private boolean hasOwnProgress;
 
     /** Records that left their leases in changes that are not stored yet, and how many of them the running write has. */
     private int unstoredCount;
@@ -76,6 +77,7 @@ public final class QueuePartitionCore {
             QueueStateHeader head,
             SortedMap<Long, ByteBuffer> pages) {
         this.log = log;
+        hasOwnProgress = head.hasOwnProgress();
         unfinished = new QueueRecordStateTracker(changes, head.deadCount(), head.expiredCount());
         scan = new QueueLogScanner(log, unfinished, changes, head);
         expiry = new QueueRecordExpirer(unfinished, changes, scan);
@@ -206,6 +208,7 @@ public final class QueuePartitionCore {
             QueueLeaseHolder holder, List<QueueSettlement> settlements, QueueClockReading time) {
         int before = leasedCount();
         QueueSettleResult settled = settlementHandler.settle(holder, settlements, time);
+        hasOwnProgress |= leasedCount() < before;
         unstoredCount += changes.isUrgent() ? before - leasedCount() : 0;
         return settled;
     }
@@ -293,7 +296,8 @@ public final class QueuePartitionCore {
                 deadLetters.lastSequence,
                 unfinished.deadCount(),
                 unfinished.expiredCount(),
-                deadLetters.partition);
+                deadLetters.partition,
+                hasOwnProgress);
         return new QueueStateWrite(head, pages, redriven.positions(), change);
     }
 
@@ -371,6 +375,7 @@ public final class QueuePartitionCore {
             DeadRecordReference.Origin origin,
             QueueClockReading time) {
         prepareRecords(1, time.wallMs());
+        hasOwnProgress = true;
         return redriven.take(from, letters, origin, time.wallMs());
     }
 
@@ -389,6 +394,7 @@ public final class QueuePartitionCore {
     public Optional<RedriveCounts> redriveChosen(
             SelectedDeadLetters chosen, DeadRecordReference.Origin origin, QueueClockReading time) {
         prepareRecords(1, time.wallMs());
+        hasOwnProgress = true;
         return redriven.take(chosen, origin, time.wallMs());
     }
 
@@ -405,7 +411,7 @@ public final class QueuePartitionCore {
         // Markers and empty batches at the scan's place are no lag.
         prepareRecords(1, time.wallMs());
         return statusReporter.status(
-                shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, time.wallMs());
+                shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, hasOwnProgress, time.wallMs());
     }
 
     private String blockedReason() {
@@ -448,6 +454,7 @@ public final class QueuePartitionCore {
                     ErrorCode.BUSY,
                     shellBlockedReason.isEmpty() ? "the records cannot be read or stored yet" : shellBlockedReason);
         }
+        hasOwnProgress |= changedCount > 0;
         List<QueueRecordDiagnosis> blockingRecords = command instanceof QueuePartitionAdminOperation.Explain
                 ? statusReporter.blockingRecords(isSelected, time)
                 : List.of();

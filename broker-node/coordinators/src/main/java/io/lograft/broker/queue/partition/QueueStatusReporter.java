@@ -39,7 +39,7 @@ final class QueueStatusReporter {
         this.scan = scan;
     }
 
-    QueuePartitionStatus status(String blockedReason, long wallMs) {
+    QueuePartitionStatus status(String blockedReason, boolean hasOwnProgress, long wallMs) {
         OpenQueueRecordLookup records = unfinished.records();
         long dueDelays = dueCount(OpenQueueRecord.State.DELAYED, wallMs);
         long duePauses = dueCount(OpenQueueRecord.State.PAUSED, wallMs);
@@ -57,7 +57,8 @@ final class QueueStatusReporter {
                 unfinished.expiredCount(),
                 Math.max(0, wallMs - oldestSinceMs(wallMs)),
                 blockedReason,
-                scan.unreadableDelays);
+                scan.unreadableDelays,
+                hasOwnProgress);
     }
 
     private long dueCount(OpenQueueRecord.State state, long wallMs) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionAdminOperation.Reset.Cause;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.partition.QueueStateHeader;
@@ -135,10 +136,12 @@ final class QueuePartitionAdminHandler {
         long endOffset = Math.max(offset, view.highWatermark());
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         QueueReset.Builder state = QueueReset.newBuilder()
-                .setDropsRedrives(reset.dropsRedrives())
-                .setState(ByteString.copyFrom(
+                .setDropsRedrives(reset.cause() == Cause.WAY_BACK)
+                .setKeepsOwnProgress(
+                        reset.cause() == Cause.MIRROR && term.image().supports(Feature.MIRROR_OWNERSHIP))
+                .setState(term.encode(
                         QueueStateHeader.at(offset, epoch, queue.policy().rules())
-                                .encode()));
+                                .withOwnProgress(reset.cause() == Cause.OPERATOR)));
         UnfinishedQueueRecordPages.write(unfinished)
                 .forEach((number, page) ->
                         state.addPagesBuilder().setNumber(number).setContent(ByteString.copyFrom(page)));
@@ -155,7 +158,8 @@ final class QueuePartitionAdminHandler {
                 0,
                 0,
                 "",
-                0);
+                0,
+                reset.cause() == Cause.OPERATOR);
         enrol(term, () -> replace(term, state, status));
     }
 

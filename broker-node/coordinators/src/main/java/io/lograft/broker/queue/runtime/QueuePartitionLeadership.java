@@ -1,13 +1,16 @@
 package io.lograft.broker.queue.runtime;
 
+import com.google.protobuf.ByteString;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -173,7 +176,7 @@ final class QueuePartitionLeadership {
         log.close();
         long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
         return Optional.of(new QueuePartitionStatus(
-                -1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
+                -1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0, false));
     }
 
     void failed(ErrorCode code, String message) {
@@ -255,6 +258,14 @@ final class QueuePartitionLeadership {
 
     ClusterImage image() {
         return context.image().get();
+    }
+
+    /** Encodes a head for the store. Only a mirror asks whose the progress is, so other topics have no mark. */
+    ByteString encode(QueueStateHeader head) {
+        boolean isMarked = head.hasOwnProgress()
+                && image().supports(Feature.MIRROR_OWNERSHIP)
+                && image().mirrors().link(partition.id().topic()).isPresent();
+        return ByteString.copyFrom(head.withOwnProgress(isMarked).encode());
     }
 
     AskAboutQueueRequest.Builder newRequest() {

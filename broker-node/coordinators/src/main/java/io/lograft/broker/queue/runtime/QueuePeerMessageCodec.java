@@ -3,6 +3,7 @@ package io.lograft.broker.queue.runtime;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionAdminOperation.Reset.Cause;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
@@ -74,7 +75,8 @@ final class QueuePeerMessageCodec {
             case QueuePartitionAdminOperation.Start start -> QueuePeerCommand.Kind.KIND_START;
             case QueuePartitionAdminOperation.Reset reset -> {
                 message.setResetOffset(reset.offset())
-                        .setDropsRedrives(reset.dropsRedrives())
+                        .setDropsRedrives(reset.cause() == Cause.WAY_BACK)
+                        .setMirrored(reset.cause() == Cause.MIRROR)
                         .setUnfinished(ByteString.copyFrom(reset.unfinished().encode()));
                 yield QueuePeerCommand.Kind.KIND_RESET;
             }
@@ -101,10 +103,17 @@ final class QueuePeerMessageCodec {
                                 UnfinishedQueueRecords.decode(
                                         message.getResetOffset(),
                                         message.getUnfinished().toByteArray()),
-                                message.getDropsRedrives());
+                                causeOf(message));
                     case KIND_DELETE -> new QueuePartitionAdminOperation.Delete();
                     case KIND_UNSPECIFIED, UNRECOGNIZED -> null;
                 });
+    }
+
+    private static Cause causeOf(QueuePeerCommand reset) {
+        if (reset.getDropsRedrives()) {
+            return Cause.WAY_BACK;
+        }
+        return reset.getMirrored() ? Cause.MIRROR : Cause.OPERATOR;
     }
 
     private static Optional<ByteBuffer> key(boolean isPresent, ByteString key) {
@@ -130,7 +139,8 @@ final class QueuePeerMessageCodec {
                         .setDead(status.dead())
                         .setExpired(status.expired())
                         .setOldestAgeMs(status.oldestAgeMs())
-                        .setObstacle(status.blockedReason()))
+                        .setObstacle(status.blockedReason())
+                        .setHasOwnProgress(status.hasOwnProgress()))
                 .addAllHoldups(report.blockingRecords().stream()
                         .map(QueuePeerMessageCodec::message)
                         .toList())
@@ -175,7 +185,8 @@ final class QueuePeerMessageCodec {
                         status.getExpired(),
                         status.getOldestAgeMs(),
                         status.getObstacle(),
-                        status.getUnreadableDelays()),
+                        status.getUnreadableDelays(),
+                        status.getHasOwnProgress()),
                 response.getHoldupsList().stream()
                         .map(QueuePeerMessageCodec::blockingRecord)
                         .toList(),

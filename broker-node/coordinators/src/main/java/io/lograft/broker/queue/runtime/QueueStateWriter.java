@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.queue.partition.QueueStateWrite;
@@ -95,10 +94,8 @@ final class QueueStateWriter {
     }
 
     private AskAboutQueueRequest message(QueueStateWrite write) {
-        QueueWrite.Builder message = QueueWrite.newBuilder()
-                .setFence(fence)
-                .setNumber(++writeCount)
-                .setState(ByteString.copyFrom(write.head().encode()));
+        QueueWrite.Builder message =
+                QueueWrite.newBuilder().setFence(fence).setNumber(++writeCount).setState(term.encode(write.head()));
         write.pages()
                 .forEach((number, bytes) -> message.addPages(
                         QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));

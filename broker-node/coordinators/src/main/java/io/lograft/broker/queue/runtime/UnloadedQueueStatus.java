@@ -44,6 +44,7 @@ record UnloadedQueueStatus(QueuePartitionStatus last, long atMs, long highWaterm
                 last.expired(),
                 last.oldestAgeMs() == 0 ? 0 : last.oldestAgeMs() + time.nowMs() - atMs,
                 last.blockedReason(),
-                last.unreadableDelays());
+                last.unreadableDelays(),
+                last.hasOwnProgress());
     }
 }

@@ -315,6 +315,12 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
         if (former.isPresent() && former.get().getLeaderEpoch() > reset.getLeaderEpoch()) {
             return fenced();
         }
+        if (reset.getKeepsOwnProgress()
+                && former.filter(kept -> QueueStateHeader.marksOwnProgress(
+                                kept.getState().asReadOnlyByteBuffer()))
+                        .isPresent()) {
+            return DONE;
+        }
         long fence = stored.nextFence(turn.wallMs());
         QueueHeadValue head = QueueHeadValue.newBuilder()
                 .setLeaderEpoch(reset.getLeaderEpoch())

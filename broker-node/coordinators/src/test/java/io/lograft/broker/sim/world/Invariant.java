@@ -175,6 +175,8 @@ public enum Invariant {
     CHANGE_OVER_IS_WHOLE,
     /** The metadata name each topic that an unfinished promotion has made read-only at the source. */
     FREEZE_IS_STORED,
+    /** A mirror keeps the names that it selects, and changes no offset of this cluster's own, and nothing once it has ended. */
+    SOURCE_GOVERNS_WHAT_IT_OWNS,
     /** A failed promotion or failover is undone, and one that is repeated after the faults succeeds. */
     CHANGE_OVER_ENDS,
     /** After a failover, a group that is not named as at risk skips no input whose output is missing. */

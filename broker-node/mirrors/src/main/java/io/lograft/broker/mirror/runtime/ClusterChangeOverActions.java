@@ -2,6 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import static io.lograft.broker.concurrent.Task.await;
 
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.MirrorFailures;
@@ -32,6 +33,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     private final MirrorLoop loop;
     private Optional<MirrorStatusSnapshot> latestStatus = Optional.empty();
     private Optional<MirrorStatusSnapshot> statusBeforeLastChange = Optional.empty();
+    private volatile String waitsFor = "";
 
     ClusterChangeOverActions(MirrorContext context, Mirror mirror, MirrorLoop loop) {
         this.context = context;
@@ -60,7 +62,18 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     }
 
     @Override
+    public void showWait(String reason) {
+        waitsFor = reason;
+    }
+
+    /** Returns what the present step has waited for last, or an empty string. Any thread. */
+    String waitsFor() {
+        return waitsFor;
+    }
+
+    @Override
     public void submit(List<MirrorChange> changes) {
+        waitsFor = "";
         statusBeforeLastChange = latestStatus;
         attempt(() -> await(context.metadata().changeAll(changes)));
     }
@@ -100,6 +113,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     @Override
     public CopiedOffsets copyOffsets(SortedSet<String> topics) {
         List<String> notes = new ArrayList<>(copyAccess());
+        notes.addAll(copySchemas());
         MirrorOffsetSync sync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncPhase.LAST);
         MirrorOffsetSync.Outcome copied = attempt(() -> {
             sync.read(topic -> topics.contains(topic));
@@ -127,6 +141,17 @@ final class ClusterChangeOverActions implements ChangeOverActions {
         } catch (RuntimeException failure) {
             return List.of("the last changes of ACLs and users are NOT copied: "
                     + MirrorFailures.of(failure).getMessage());
+        }
+    }
+
+    /** The schemas of the copied records are here already, but not those that no record uses yet. */
+    private List<String> copySchemas() {
+        try {
+            context.sources().schemas(mirror.source()).ifPresent(schemas -> await(schemas.copyAll()));
+            return List.of();
+        } catch (RequestFailedException failure) {
+            return List.of("the newest schemas are NOT copied; bring them with \"lograft schema import\": "
+                    + failure.getMessage());
         }
     }
 

@@ -53,7 +53,7 @@ import java.util.concurrent.CompletableFuture;
 /** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorTargetClusterClient}. */
 public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
         implements MirrorTargetClusterClient {
-    private static final long QueueAdminResult_MS = 2_000;
+    private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
     private static final long VERIFY_MS = 60_000;
 
@@ -63,7 +63,7 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
                 new LeaderLookupResult.Found(broker),
                 MirrorServiceGrpc.getReportCopiesMethod(),
                 ReportCopiesRequest.newBuilder().setName(mirror).build(),
-                QueueAdminResult_MS);
+                REPORT_MS);
     }
 
     @Override
@@ -178,9 +178,9 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition) {
+    public CompletableFuture<QueueAdminResult> queueStart(String queue, PartitionId partition) {
         return queues.command(queue, partition, new QueuePartitionAdminOperation.ListUnfinished())
-                .thenApply(report -> succeeded(report).unfinished());
+                .thenApply(GrpcMirrorTargetClusterClient::succeeded);
     }
 
     @Override
@@ -209,6 +209,7 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
         ResetQueueRequest.Builder reset = ResetQueueRequest.newBuilder().setQueue(queue);
         starts.forEach((partition, unfinished) -> reset.addPositionsBuilder()
                 .setOffset(unfinished.startOffset())
+                .setMirrored(true)
                 .setUnfinished(ByteString.copyFrom(unfinished.encode()))
                 .getPartitionBuilder()
                 .setTopicId(WireBytes.topicId(partition.topic()))
@@ -225,7 +226,11 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
 
     @Override
     public CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start) {
-        return queues.command(queue, partition, new QueuePartitionAdminOperation.Reset(start, true))
+        return queues.command(
+                        queue,
+                        partition,
+                        new QueuePartitionAdminOperation.Reset(
+                                start, QueuePartitionAdminOperation.Reset.Cause.WAY_BACK))
                 .thenAccept(GrpcMirrorTargetClusterClient::requireDone);
     }
 

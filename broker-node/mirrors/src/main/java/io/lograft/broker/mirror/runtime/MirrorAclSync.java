@@ -9,8 +9,11 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorAclChangePlanner;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirroredAcls;
+import io.lograft.broker.mirror.PromotedTopicAcls;
 import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
@@ -65,6 +68,10 @@ record MirrorAclSync(
     }
 
     private static MirrorAclSync ofAcls(MirrorContext context, Mirror mirror, SourceClusterClient.Acls all) {
+        if (!all.areEnforced()) {
+            throw MirrorFailures.ofSource(
+                    "the source refuses the list of ACLs with SECURITY_DISABLED, because it has no authorizer");
+        }
         ClusterImage image = context.image();
         FollowedAccess.Scope scope = FollowedAccess.Scope.ACLS;
         FollowedAccess followed =
@@ -102,11 +109,12 @@ record MirrorAclSync(
 
     List<MirrorChange.CopyAccess> changes() {
         ClusterImage image = context.image();
-        return MirrorAclChangePlanner.changes(
-                mirror.name(),
-                image.mirrors().progress(mirror.name()).access().withScope(scope),
-                entries,
-                image.access().values());
+        PromotedTopicAcls promoted = PromotedTopicAcls.of(image, mirror.name());
+        return stamped(
+                image,
+                promoted,
+                MirrorAclChangePlanner.changes(
+                        mirror.name(), followed(image), entries, image.access().values(), promoted));
     }
 
     /**
@@ -116,9 +124,16 @@ record MirrorAclSync(
     private void applyOrRestrict() {
         try {
             requireSafe();
-            submit(changes());
+            changes()
+                    .forEach(change ->
+                            MirrorFailures.check(await(context.access().submit(change))));
         } catch (RuntimeException failure) {
-            submit(restrictions());
+            for (MirrorChange.CopyAccess restriction : restrictions()) {
+                MetadataCommandReply reply = await(context.access().submit(restriction));
+                if (!reply.isOk()) {
+                    failure.addSuppressed(MirrorFailures.of(reply));
+                }
+            }
             throw failure;
         }
     }
@@ -131,14 +146,30 @@ record MirrorAclSync(
 
     private List<MirrorChange.CopyAccess> restrictions() {
         ClusterImage image = context.image();
-        FollowedAccess followed =
-                image.mirrors().progress(mirror.name()).access().withScope(scope);
-        return MirrorAclChangePlanner.restrictions(
-                mirror.name(), followed, entries, image.access().values(), image.metadataVersion());
+        PromotedTopicAcls promoted = PromotedTopicAcls.of(image, mirror.name());
+        return stamped(
+                image,
+                promoted,
+                MirrorAclChangePlanner.restrictions(
+                        mirror.name(),
+                        followed(image),
+                        entries,
+                        image.access().values(),
+                        promoted,
+                        image.metadataVersion()));
     }
 
-    /** Stops at the first refusal, and throws it. */
-    private void submit(List<MirrorChange.CopyAccess> changes) {
-        changes.forEach(change -> MirrorFailures.check(await(context.access().submit(change))));
+    private FollowedAccess followed(ClusterImage image) {
+        return image.mirrors().progress(mirror.name()).access().withScope(scope);
+    }
+
+    private List<MirrorChange.CopyAccess> stamped(
+            ClusterImage image, PromotedTopicAcls promoted, List<MirrorChange.CopyAccess> changes) {
+        return changes.stream()
+                .map(change -> image.supports(Feature.MIRROR_OWNERSHIP)
+                        ? change.plannedAt(
+                                context.clock().wallMs(), promoted.promoted().size())
+                        : change)
+                .toList();
     }
 }

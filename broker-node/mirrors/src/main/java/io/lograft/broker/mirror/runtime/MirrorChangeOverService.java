@@ -41,7 +41,7 @@ final class MirrorChangeOverService {
     private static final long TIMEOUT_MS_MAX = 3_600_000;
     private static final long UNDO_PAUSE_MS = 1_000;
 
-    private record Running(String mirror, MirrorLoop loop) {}
+    private record Running(String mirror, MirrorLoop loop, ClusterChangeOverActions actions) {}
 
     private final MirrorContext context;
     private final Consumer<MirrorLoop> starter;
@@ -61,7 +61,7 @@ final class MirrorChangeOverService {
         ClusterChangeOverActions actions = new ClusterChangeOverActions(context, mirror, task.loop());
         MirrorChangeOver changeOver = new MirrorChangeOver(
                 actions, request, attemptId(), context.metadata().self());
-        return start(mirror, task, changeOver::run)
+        return start(mirror, task, actions, changeOver::run)
                 .thenApply(outcome -> response(request, outcome, actions.statusBeforeLastChange()));
     }
 
@@ -119,7 +119,7 @@ final class MirrorChangeOverService {
         MirrorTaskLoop task = new MirrorTaskLoop(context, LOOP_NAME, mirror);
         ClusterChangeOverActions actions = new ClusterChangeOverActions(context, mirror, task.loop());
         long id = attemptId();
-        start(mirror, task, () -> {
+        start(mirror, task, actions, () -> {
             Task.sleep(UNDO_PAUSE_MS);
             MirrorChangeOverUndo.ofAbandoned(
                     actions, progress, id, context.metadata().self());
@@ -127,8 +127,9 @@ final class MirrorChangeOverService {
         });
     }
 
-    private synchronized <T> CompletableFuture<T> start(Mirror mirror, MirrorTaskLoop task, Supplier<T> procedure) {
-        running.add(new Running(mirror.name(), task.loop()));
+    private synchronized <T> CompletableFuture<T> start(
+            Mirror mirror, MirrorTaskLoop task, ClusterChangeOverActions actions, Supplier<T> procedure) {
+        running.add(new Running(mirror.name(), task.loop(), actions));
         // The run may leave its attempt behind, and no new image need follow.
         CompletableFuture<T> outcome = task.supply(procedure).whenComplete((done, failure) -> undoAbandoned());
         if (isClosed) {
@@ -138,6 +139,15 @@ final class MirrorChangeOverService {
         return outcome;
     }
 
+    /** Returns what this broker's change-over of the mirror waits for, if it runs one. */
+    synchronized Optional<String> waitsFor(String mirror) {
+        return running.stream()
+                .filter(run -> run.mirror().equals(mirror) && !run.loop().isClosed())
+                .map(run -> run.actions().waitsFor())
+                .filter(reason -> !reason.isEmpty())
+                .findFirst();
+    }
+
     private long attemptId() {
         return context.random().getAsLong() | 1;
     }
@@ -145,9 +155,11 @@ final class MirrorChangeOverService {
     private EndMirrorResponse response(
             ChangeOverRequest request, MirrorChangeOver.Outcome outcome, Optional<MirrorStatusSnapshot> status) {
         EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder().addAllNotes(outcome.notes());
+        boolean equalsSource = MirrorStatusSnapshot.equalsSource(context.image(), request.mirror(), request.goal());
         for (CopyStatus copy : status.map(MirrorStatusSnapshot::partitions).orElse(List.of())) {
             if (outcome.topics().contains(copy.getTopic())) {
-                response.addPartitions(copy.toBuilder().setState(request.goal().word()));
+                response.addPartitions(
+                        copy.toBuilder().setState(request.goal().word()).setNote(equalsSource ? "" : copy.getNote()));
             }
         }
         if (request.isFailover() && !outcome.topics().isEmpty()) {

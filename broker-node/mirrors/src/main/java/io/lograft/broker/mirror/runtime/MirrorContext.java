@@ -6,6 +6,7 @@ import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import java.time.Duration;
@@ -34,6 +35,7 @@ public record MirrorContext(
      * @param newTopicSettings the settings that every new topic of this cluster gets
      * @param fetchBytesMax the memory limit, shared by all mirrors, for records that are requested from a source and
      *     not yet committed here
+     * @param broker all settings of this broker, which a check compares with the source's
      */
     public record Settings(
             ConfiguredTopicDefaults topics,
@@ -42,7 +44,8 @@ public record MirrorContext(
             Duration offsetsInterval,
             Duration deletionDelay,
             Duration offsetsRetention,
-            long fetchBytesMax) {}
+            long fetchBytesMax,
+            BrokerSettings broker) {}
 
     ClusterImage image() {
         return metadata.image();

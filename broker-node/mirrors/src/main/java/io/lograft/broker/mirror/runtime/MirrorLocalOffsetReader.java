@@ -141,12 +141,17 @@ final class MirrorLocalOffsetReader {
         if (group.isQueue()) {
             return startsOf(group, Set.copyOf(await(context.peers().queueTopics(group.name()))));
         }
+        boolean hasMarks = image.supports(Feature.MIRROR_HOLDS);
         var committed = await(context.peers().committed(group.name()));
         return committed.keySet().stream()
                 .filter(id -> partitions.containsKey(id) && committed.get(id).offset() >= 0)
                 .sorted()
-                .map(id ->
-                        new Offset(group, partitions.get(id), committed.get(id).offset(), 0))
+                .map(id -> new Offset(
+                        group,
+                        partitions.get(id),
+                        committed.get(id).offset(),
+                        0,
+                        hasMarks && !committed.get(id).isMirrored()))
                 .toList();
     }
 
@@ -160,7 +165,8 @@ final class MirrorLocalOffsetReader {
                         queue,
                         partitions.get(id),
                         statuses.get(id).startOffset(),
-                        statuses.get(id).expired()))
+                        statuses.get(id).expired(),
+                        statuses.get(id).hasOwnProgress()))
                 .filter(start -> start.offset() >= 0)
                 .toList();
     }

@@ -7,14 +7,19 @@ import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.mirror.MirrorTopicPlan;
+import io.lograft.broker.mirror.check.CheckedTopics;
+import io.lograft.broker.mirror.check.Finding;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,9 +48,19 @@ final class MirrorMetadataSyncer {
     /** Offsets that wait are looked at again this often. */
     private static final long COMMIT_RETRY_MS = 1_000;
 
+    /** The groups, ACLs and brokers' settings are compared with the source's in every so many rounds of the topics. */
+    private static final int ROUNDS_PER_COMPARISON = 10;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private record Offsets(OptionalLong readAtMs, int groupCount, List<String> notes) {}
+
+    /** What the last round of the topics has found. A failover shows the findings, as it cannot ask the source. */
+    private record Compared(
+            long atMs,
+            List<Finding> findings,
+            SortedMap<String, MirrorTopicPlan.Skip> uncopied,
+            Map<String, String> refusals) {}
 
     private final MirrorContext context;
     private final Mirror mirror;
@@ -54,6 +70,10 @@ final class MirrorMetadataSyncer {
     private volatile List<String> schemaNotes = List.of();
     private volatile List<String> readNotes = List.of();
     private volatile List<String> accessNotes = List.of();
+    private volatile Map<String, String> refusedGroups = Map.of();
+    private volatile Optional<Compared> compared = Optional.empty();
+    private List<Finding> findingsOnClients = List.of();
+    private int topicRoundCount;
 
     /** When each part was last copied in full, or else when this broker took over. */
     private final Map<String, Long> copiedAtMs = new ConcurrentSkipListMap<>();
@@ -103,7 +123,15 @@ final class MirrorMetadataSyncer {
                         .limit(NOTES_MAX)
                         .toList());
         last.readAtMs().ifPresent(atMs -> status.setOffsetsAgeMs(nowMs() - atMs));
-        return status.build();
+        compared.ifPresent(known -> status.addAllFindings(MirrorCheck.messages(known.findings()))
+                .setFindingsAgeMs(nowMs() - known.atMs())
+                .putAllRefusedTopics(known.refusals()));
+        return status.putAllRefusedGroups(refusedGroups).build();
+    }
+
+    /** Returns the selected topics that are not copied until the operator acts. Any thread. */
+    SortedMap<String, MirrorTopicPlan.Skip> uncopiedTopics() {
+        return compared.map(Compared::uncopied).orElse(Collections.emptySortedMap());
     }
 
     /** The age of each part that is copied. Any thread. */
@@ -173,10 +201,38 @@ final class MirrorMetadataSyncer {
             if (refusals.isEmpty()) {
                 copiedAtMs.put(TOPICS, nowMs());
             }
+            if (sync.createsTopics()
+                    && !MirrorOwnership.promotedTopics(context.image(), mirror.name())
+                            .isEmpty()) {
+                // Some ACLs for prefixes are then copied topic by topic.
+                copyAccess();
+            }
+            compare(sync, refusals);
         } catch (RuntimeException failure) {
             topicNotes = failed("new topics and settings are not copied now", failure);
         }
         topicsAtMs = nowMs() + context.settings().topicsInterval().toMillis();
+    }
+
+    private void compare(MirrorTopicSync sync, SortedMap<String, String> refusals) {
+        CheckedTopics topics = CheckedTopics.of(context.image(), mirror, List.of());
+        MirrorComparison comparison = new MirrorComparison(context, topics, loop.source(), sync);
+        // A comparison that has failed, as while the brokers start, is repeated in the next round.
+        boolean isIncomplete = findingsOnClients.stream()
+                .anyMatch(finding -> finding.subjects().equals(List.of(MirrorComparison.GROUPS)));
+        if (topicRoundCount++ % ROUNDS_PER_COMPARISON == 0 || isIncomplete) {
+            findingsOnClients = comparison.ofClients(refusedGroups);
+        }
+        List<Finding> findings = new ArrayList<>(comparison.ofTopics(refusals));
+        findings.addAll(findingsOnClients);
+        findings.addAll(comparison.ofSchemas(schemaNotes));
+        compared = Optional.of(new Compared(nowMs(), findings, sync.uncopied(refusals), first(refusals)));
+    }
+
+    private static Map<String, String> first(SortedMap<String, String> refusals) {
+        return refusals.entrySet().stream()
+                .limit(NOTES_MAX)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private void readOffsets() {
@@ -220,6 +276,7 @@ final class MirrorMetadataSyncer {
             // Only offsets that have passed the barrier prove that a group is safe again.
             context.image().mirrors().progress(mirror.name()).groupsAtRisk().forEach(atRisk::add);
         }
+        refusedGroups = first(outcome.refusals());
         publish(outcome, atRisk);
         store(atRisk.byGroup());
     }

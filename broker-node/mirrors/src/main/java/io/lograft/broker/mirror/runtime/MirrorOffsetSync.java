@@ -4,9 +4,11 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorHoldPlanner;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorOffsetBarrier;
 import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -66,6 +69,7 @@ final class MirrorOffsetSync {
      * @param behind the partitions that the newest snapshot waits for
      * @param gaps see {@link MirrorOffsetBarrier#gaps}
      * @param notes sentences about offsets and queues that are not copied
+     * @param refusals why the offsets of these groups and queues cannot be copied until the operator acts
      */
     record Outcome(
             OptionalLong readAtMs,
@@ -74,7 +78,8 @@ final class MirrorOffsetSync {
             Set<String> copiedGroups,
             List<TopicPartition> behind,
             List<TopicPartition> gaps,
-            List<String> notes) {}
+            List<String> notes,
+            SortedMap<String, String> refusals) {}
 
     private final MirrorContext context;
     private final Mirror mirror;
@@ -143,7 +148,7 @@ final class MirrorOffsetSync {
         SourceClusterClient source = loop.source();
         long startMs = nowMs();
         Edges starts = edges(source, isWanted, Edge.LOG_START);
-        SortedMap<String, GroupState> groups = groups(mirror, source, starts.view());
+        SortedMap<String, GroupState> groups = withFinishedJobs(groups(mirror, source, starts.view()), starts);
         // The second view comes after the groups, so that it has every partition that they have written to.
         Edges ends = edges(source, isWanted, Edge.HIGH_WATERMARK);
         starts.topicIds().forEach((name, id) -> {
@@ -153,6 +158,30 @@ final class MirrorOffsetSync {
         });
         notesOnSource = notesOn(context, groups);
         barrier.add(new Snapshot(startMs, groups, starts.offsets(), ends.offsets(), ends.topicIds()));
+    }
+
+    /**
+     * Kafka's offset of a share group stays before the jobs that were acknowledged last. If a queue still has no lag after
+     * the stable offsets were read, it has finished all below them.
+     */
+    private SortedMap<String, GroupState> withFinishedJobs(SortedMap<String, GroupState> groups, Edges starts) {
+        Set<String> topics = groups.values().stream()
+                .flatMap(group -> group.drained().stream())
+                .map(TopicPartition::topic)
+                .filter(starts.topicIds()::containsKey)
+                .collect(Collectors.toSet());
+        if (topics.isEmpty()) {
+            return groups;
+        }
+        Map<TopicPartition, Long> stable = new MirrorSourceTopicAdmin(mirror, loop.source(), topics)
+                .offsets(starts.view(), Edge.LAST_STABLE_OFFSET);
+        if (groups.values().stream()
+                .allMatch(group -> group.advancedTo(stable).offsets().equals(group.offsets()))) {
+            return groups;
+        }
+        SortedMap<String, GroupState> later = groups(mirror, loop.source(), starts.view());
+        later.replaceAll((name, group) -> group.advancedTo(stable));
+        return later;
     }
 
     private record Edges(
@@ -174,6 +203,9 @@ final class MirrorOffsetSync {
         MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
         // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
         MirrorOffsetBarrier.Copies copies = copy == MirrorOffsetSyncPhase.LAST ? reported.withoutGaps() : reported;
+        if (image.supports(Feature.MIRROR_HOLDS)) {
+            policy.useMarks();
+        }
         policy.useTopics(image.mirrors().linksOf(mirror.name()).stream()
                 .collect(Collectors.toMap(
                         link -> image.topic(link.topic()).orElseThrow().name(), TopicLink::topic)));
@@ -187,6 +219,7 @@ final class MirrorOffsetSync {
         SortedMap<String, Runnable> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
         Set<String> keptOwn = new HashSet<>();
+        SortedSet<String> moved = new TreeSet<>();
         reached.ifPresent(snapshot -> {
             Map<TopicPartition, Long> ends = copies.endsFor(snapshot);
             snapshot.groups().forEach((name, group) -> {
@@ -209,13 +242,18 @@ final class MirrorOffsetSync {
             policy.retain(commits.keySet());
         });
         queues.forEach((name, queue) -> {
-            commits.put(name, () -> queueSync.copy(name, queue));
+            commits.put(name, () -> {
+                if (!queueSync.copy(name, queue)) {
+                    moved.add(name);
+                }
+            });
             notes.addAll(queue.notes());
         });
         SortedMap<String, RequestFailedException> refusals = tryEach(commits, (name, commit) -> commit.run());
-        notes.addAll(notesOnRefusals(refusals));
+        commits.keySet().stream().filter(policy::hasMoved).forEach(moved::add);
+        notes.addAll(notesOnRefusals(refusals, moved));
         Set<String> copied = new TreeSet<>(commits.keySet());
-        copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name));
+        copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name) || moved.contains(name));
         Outcome outcome = new Outcome(
                 reached.stream().mapToLong(Snapshot::atMs).findFirst(),
                 commits.size(),
@@ -223,7 +261,14 @@ final class MirrorOffsetSync {
                 copied,
                 behind,
                 barrier.gaps(),
-                notes);
+                notes,
+                refusals.entrySet().stream()
+                        .filter(refusal -> refusal.getValue().code() != ErrorCode.GROUP_NOT_EMPTY)
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey,
+                                refusal -> refusal.getValue().getMessage(),
+                                (one, other) -> one,
+                                TreeMap::new)));
         moveHolds(image, reached, copies);
         return outcome;
     }
@@ -258,7 +303,13 @@ final class MirrorOffsetSync {
                 new PartitionId(image.topic(partition.topic()).orElseThrow().id(), partition.partition()), position));
         copy.requireAllowed(offsets.keySet(), context.image());
         if (!offsets.isEmpty()) {
-            await(context.peers().commit(group, offsets, context.commitEpoch()));
+            // The coordinator decides again, because a consumer may commit meanwhile.
+            boolean areAllMarked =
+                    commits.keySet().stream().map(here::get).allMatch(local -> local == null || local.isMirrored());
+            int epoch = areAllMarked && image.supports(Feature.MIRROR_OWNERSHIP)
+                    ? CommittedOffset.MIRRORED_UNLESS_OWN
+                    : context.commitEpoch();
+            await(context.peers().commit(group, offsets, epoch));
         }
         policy.done(group, due, nowMs());
     }
@@ -272,19 +323,23 @@ final class MirrorOffsetSync {
         return offsets;
     }
 
-    private static List<String> notesOnRefusals(SortedMap<String, RequestFailedException> refusals) {
+    /** A promotion says by itself which groups have moved. */
+    private List<String> notesOnRefusals(SortedMap<String, RequestFailedException> refusals, SortedSet<String> moved) {
         List<String> notes = new ArrayList<>();
-        List<String> activeHere = new ArrayList<>();
+        SortedSet<String> runningHere = new TreeSet<>(moved);
         refusals.forEach((group, refused) -> {
             if (refused.code() == ErrorCode.GROUP_NOT_EMPTY) {
-                activeHere.add(group);
+                runningHere.add(group);
             } else {
                 notes.add("offsets of group " + TopicNameAndConfigValidator.abbreviate(group) + " are not copied: "
                         + refused.getMessage());
             }
         });
-        if (!activeHere.isEmpty()) {
-            notes.add("offsets are not copied for groups that have members here: " + Amount.some(activeHere));
+        if (copy == MirrorOffsetSyncPhase.REGULAR) {
+            MirrorLocalOffsets.noteOn(
+                            runningHere,
+                            "these groups have members here or have moved here, and keep their own offsets")
+                    .ifPresent(notes::add);
         }
         return notes;
     }

@@ -70,7 +70,11 @@ record MirrorPartitionVerifier(MirrorContext context, VerifyMirrorRequest reques
                 .setNextOffset(Math.max(request.getFromOffset(), log.startOffset()))
                 .setEndOffset(request.hasEndOffset() ? Math.min(request.getEndOffset(), copied) : copied);
         SourceClusterMetadata view = source.await(source.view(List.of(request.getTopic())));
-        Optional<String> replacement = view.replacement(mirror, link, request.getTopic());
+        Optional<String> replacement = view.replacement(mirror, link, request.getTopic())
+                .or(() -> Optional.of(request.getTopic())
+                        .filter(view::lacks)
+                        .map(name -> view.absence(name()) + "; "
+                                + SourceClusterMetadata.cureOfDeletion(mirror.name(), name)));
         if (replacement.isPresent()) {
             return found.setDifference(replacement.get()).build();
         }

@@ -39,25 +39,41 @@ final class MirrorQueueSync {
         this.renewedAtMs = context.clock().nowMs();
     }
 
-    /** Throws GROUP_NOT_EMPTY if the queue has workers here. */
-    void copy(String queue, MirroredQueueSyncPlan wanted) {
+    /**
+     * Returns false if the queue has moved here. It then keeps its settings, and its progress in the partitions that have
+     * some. Throws GROUP_NOT_EMPTY if it has workers here.
+     */
+    boolean copy(String queue, MirroredQueueSyncPlan wanted) {
         if (context.clock().nowMs() - renewedAtMs > RENEWAL_MS) {
             renewedAtMs = context.clock().nowMs();
             copied.clear();
         }
         if (wanted.equals(copied.get(queue))) {
-            return;
+            return true;
         }
         copied.remove(queue);
         MirroredQueueSyncPlan.requireOwnTopics(
                 context.image(), mirror, await(context.peers().prepareQueue(queue)));
+        Map<PartitionId, UnfinishedQueueRecords> following = new TreeMap<>();
+        await(Futures.byKey(
+                        wanted.starts().keySet(), partition -> context.peers().queueStart(queue, partition)))
+                .forEach((partition, here) -> {
+                    if (!here.status().hasOwnProgress()) {
+                        following.put(partition, here.unfinished());
+                    }
+                });
+        boolean hasMoved = following.size() < wanted.starts().size();
         // The settings go straight to the controller. The queue's coordinator would create a missing dead-letter topic,
         // which could then not be mirrored.
         wanted.changeOf(context.image(), queue)
+                .filter(change -> !hasMoved)
                 .ifPresent(
                         change -> MirrorFailures.check(await(context.metadata().submit(change))));
-        reset(queue, wanted.resets(starts(queue, wanted.starts().keySet())));
-        copied.put(queue, wanted);
+        reset(queue, wanted.resets(following));
+        if (!hasMoved) {
+            copied.put(queue, wanted);
+        }
+        return !hasMoved;
     }
 
     private void reset(String queue, Map<PartitionId, UnfinishedQueueRecords> resets) {
@@ -70,9 +86,5 @@ final class MirrorQueueSync {
             part.forEach(id -> starts.put(id, resets.get(id)));
             await(context.peers().resetQueue(queue, starts));
         }
-    }
-
-    private Map<PartitionId, UnfinishedQueueRecords> starts(String queue, Set<PartitionId> partitions) {
-        return await(Futures.byKey(partitions, partition -> context.peers().queueStart(queue, partition)));
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
@@ -15,6 +16,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorResponse;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
@@ -180,7 +183,11 @@ public final class MirrorRuntime implements AutoCloseable {
                                 .access()
                                 .scope()))
                 .addAllPartitions(collected.partitions())
-                .setUpkeep(sync.mergeFrom(collected.syncStatus()))
+                .setUpkeep(sync.mergeFrom(collected.syncStatus())
+                        .clearFindings()
+                        .clearFindingsAgeMs()
+                        .clearRefusedGroups()
+                        .clearRefusedTopics())
                 .build();
     }
 
@@ -209,10 +216,19 @@ public final class MirrorRuntime implements AutoCloseable {
                                 new MirrorChange.SetThrottle(name, request.getThrottleBytesPerSecond());
                             case MIRROR_ACTION_ACCESS ->
                                 new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
+                            case MIRROR_ACTION_SELECT -> selection(mirror, request);
                             case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                                 throw new RequestFailedException(
                                         ErrorCode.INVALID_REQUEST, "the request names no known action");
                         }));
+    }
+
+    /** Throws for a pattern that is not valid, which the controller must never get. */
+    private static MirrorChange selection(Mirror mirror, AlterMirrorRequest request) {
+        Mirror.Selection added = MirrorNameFilter.withListsSplit(
+                new Mirror.Selection(request.getIncludedTopicsList(), request.getExcludedTopicsList(), List.of()));
+        MirrorNameFilter.validate(mirror.selection().with(added.topics(), added.excludedTopics()));
+        return new MirrorChange.Select(mirror.name(), added.topics(), added.excludedTopics());
     }
 
     /** Throws unless the source tells what the scope needs. */
@@ -252,6 +268,10 @@ public final class MirrorRuntime implements AutoCloseable {
         return new MirrorPartitionVerifier(context, request).run();
     }
 
+    public CheckMirrorResponse check(CheckMirrorRequest request) {
+        return new MirrorCheck(context, request).run();
+    }
+
     /** Returns the status of a mirror as this broker knows it. Does not block. */
     public ReportCopiesResponse report(String name) {
         ClusterImage image = context.image();
@@ -260,6 +280,7 @@ public final class MirrorRuntime implements AutoCloseable {
                 .map(fetcher -> fetcher.report().toBuilder())
                 .orElseGet(() -> ReportCopiesResponse.newBuilder().setMetadataIndex(image.index()));
         key.map(syncers::get).ifPresent(sync -> report.setUpkeep(sync.status()));
+        changeOvers.waitsFor(name).ifPresent(reason -> report.getUpkeepBuilder().setWaitsFor(reason));
         return report.build();
     }
 
@@ -283,7 +304,18 @@ public final class MirrorRuntime implements AutoCloseable {
         MetricFamily ages = new MetricFamily(Metric.MIRROR_SYNC_AGE);
         syncers.forEach((mirror, sync) ->
                 sync.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
-        return seconds.text() + records.text() + failures.text() + ages.text();
+        MetricFamily uncopied = new MetricFamily(Metric.MIRROR_UNCOPIED_TOPICS);
+        syncers.forEach((mirror, sync) -> uncopied.add(sync.uncopiedTopics().size(), mirror.name()));
+        return seconds.text() + records.text() + failures.text() + ages.text() + uncopied.text();
+    }
+
+    /** Returns why selected topics are not copied, by mirror and topic. One broker knows that. Does not block. */
+    public Map<String, Map<String, String>> uncopiedTopics() {
+        Map<String, Map<String, String>> byMirror = new TreeMap<>();
+        syncers.forEach((mirror, sync) -> sync.uncopiedTopics()
+                .forEach((topic, why) -> byMirror.computeIfAbsent(mirror.name(), first -> new TreeMap<>())
+                        .put(topic, why.reason())));
+        return byMirror;
     }
 
     /** Returns the state of the running mirrors' partitions that this broker leads. Does not block. */

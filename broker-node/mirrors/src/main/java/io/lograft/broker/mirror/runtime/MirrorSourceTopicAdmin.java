@@ -40,6 +40,21 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collect
 
     /** Throws unless each partition has a leader in the view. */
     SortedMap<TopicPartition, Long> offsets(SourceClusterMetadata view, SourceClusterClient.Edge edge) {
+        Map<Integer, List<TopicPartition>> byLeader = byLeader(view);
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        await(Futures.byKey(byLeader.keySet(), leader -> source.offsets(leader, byLeader.get(leader), edge)))
+                .values()
+                .forEach(found -> offsets.putAll(found));
+        return offsets;
+    }
+
+    List<SourceClusterClient.Producer> producers(SourceClusterMetadata view) {
+        List<SourceClusterClient.Producer> producers = new ArrayList<>();
+        byLeader(view).forEach((leader, led) -> producers.addAll(await(source.producers(leader, led))));
+        return producers;
+    }
+
+    private Map<Integer, List<TopicPartition>> byLeader(SourceClusterMetadata view) {
         Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
         for (String topic : topics) {
             int count = view.topics().containsKey(topic)
@@ -55,11 +70,7 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collect
                         .add(partition);
             }
         }
-        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
-        await(Futures.byKey(byLeader.keySet(), leader -> source.offsets(leader, byLeader.get(leader), edge)))
-                .values()
-                .forEach(found -> offsets.putAll(found));
-        return offsets;
+        return byLeader;
     }
 
     SortedMap<String, Access> access() {

@@ -2,6 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -71,7 +72,7 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                         byBroker.getOrDefault(partition.leader(), Map.of()).get(name);
                 // A partition that was added after the end was never mirrored.
                 if (link.isReadOnly() || name.partition() < link.endOffsets().size()) {
-                    partitions.add(status(link, name, Optional.ofNullable(reported)));
+                    partitions.add(status(image, link, name, Optional.ofNullable(reported)));
                 }
             }
         }
@@ -79,7 +80,8 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
         return new MirrorStatusSnapshot(partitions, syncStatus.build(), isCurrent);
     }
 
-    private static CopyStatus status(TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
+    private static CopyStatus status(
+            ClusterImage image, TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
         CopyStatus.Builder status = link.isReadOnly()
                 ? reported.map(CopyStatus::toBuilder)
                         .orElseGet(() -> MirrorPartitionStatusProtos.status(name, MirrorPartitionReport.UNKNOWN)
@@ -95,10 +97,16 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                             link.state() == TopicLink.State.MIRRORING
                                     ? MirrorPartitionReport.FAILED
                                     : status.getState());
-        } else if (gap != null && status.getNote().isEmpty()) {
+        } else if (gap != null && status.getNote().isEmpty() && !equalsSource(image, link.mirror(), link.state())) {
             status.setNote(gap.toString());
         }
         return status.build();
+    }
+
+    /** Returns true if a gap is no loss, because the topic has all that its source had, and was not meant to keep more. */
+    static boolean equalsSource(ClusterImage image, String mirror, TopicLink.State state) {
+        return state == TopicLink.State.PROMOTED
+                && image.mirrors().named(mirror).filter(Mirror::keepsRecords).isEmpty();
     }
 
     List<MirrorPartitionReport> copies() {

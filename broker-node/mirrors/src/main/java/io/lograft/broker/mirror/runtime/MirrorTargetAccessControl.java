@@ -1,7 +1,9 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.access.AclEvaluator;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface MirrorTargetAccessControl {
     boolean isSuperUser(String user);
+
+    /** Returns this cluster's ACLs and users, or nothing if it is open to all. */
+    Optional<AclEvaluator> enforced();
 
     /** Writes the change to the audit log, and takes it to the controller. */
     CompletableFuture<MetadataCommandReply> submit(MirrorChange.CopyAccess copy);

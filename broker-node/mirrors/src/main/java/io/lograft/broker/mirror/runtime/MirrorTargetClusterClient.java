@@ -5,6 +5,7 @@ import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
+import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.BrokerId;
@@ -50,13 +51,13 @@ public interface MirrorTargetClusterClient {
     /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
     CompletableFuture<List<String>> prepareQueue(String queue);
 
-    /** Returns the unfinished records, which start at -1 if the queue has not started on the partition. */
-    CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition);
+    /** Returns the status with the unfinished records, which start at -1 if the queue has not started on the partition. */
+    CompletableFuture<QueueAdminResult> queueStart(String queue, PartitionId partition);
 
-    /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
+    /** Leaves out the partitions with progress of their own. Fails with GROUP_NOT_EMPTY if the queue has workers. */
     CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, UnfinishedQueueRecords> starts);
 
-    /** Resets a partition of a queue that has no workers, so that it also takes dead letters again that it has taken before. */
+    /** Resets a partition of a queue that has no workers, whatever its progress. It also takes dead letters again that it has taken before. */
     CompletableFuture<Void> dropRedrives(String queue, PartitionId partition, UnfinishedQueueRecords start);
 
     /** Removes a queue's stored positions of redrives. */

@@ -15,12 +15,15 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,8 @@ final class MirrorTopicSync {
     private final SortedMap<String, MirrorTopicPlan> plans = new TreeMap<>();
     private final Map<String, List<OffsetGaps>> gaps = new HashMap<>();
     private final Set<String> deletedOrigins = new TreeSet<>();
+    private final Set<String> copiesAtSource = new HashSet<>();
+    private final boolean isLograft;
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
     static MirrorTopicSync read(
@@ -61,6 +66,8 @@ final class MirrorTopicSync {
         this.context = context;
         this.mirror = mirror;
         this.view = view;
+        this.isLograft = settings.values().stream()
+                .anyMatch(one -> one.values().containsKey(TopicSettingTable.READ_ONLY.topicKey()));
         ClusterImage image = context.image();
         for (String name : settings.keySet()) {
             SourceClusterMetadata.Topic topic = view.topics().get(name);
@@ -68,6 +75,10 @@ final class MirrorTopicSync {
                     topic.id(), settings.get(name).values());
             if (link.filter(found -> isDeletedOrigin(image, name, found)).isPresent()) {
                 deletedOrigins.add(name);
+            }
+            if (link.filter(found -> found.origin().clusterIds().contains(image.clusterId()))
+                    .isPresent()) {
+                copiesAtSource.add(name);
             }
             gaps.put(
                     name,
@@ -95,6 +106,49 @@ final class MirrorTopicSync {
 
     SortedMap<String, MirrorTopicPlan> plans() {
         return plans;
+    }
+
+    SourceClusterMetadata view() {
+        return view;
+    }
+
+    boolean createsTopics() {
+        return plans.values().stream().anyMatch(MirrorTopicPlan.Create.class::isInstance);
+    }
+
+    boolean isSourceLograft() {
+        return isLograft;
+    }
+
+    /** Returns true if the source copies the topic from this cluster, or has, as after a way back. */
+    boolean isCopyAtSource(String topic) {
+        return copiesAtSource.contains(topic);
+    }
+
+    /** The selected topics that are not copied until the operator acts. It takes the refusals of {@link #apply}. */
+    SortedMap<String, MirrorTopicPlan.Skip> uncopied(Map<String, String> refusals) {
+        SortedMap<String, MirrorTopicPlan.Skip> uncopied = new TreeMap<>();
+        plans.forEach((name, plan) -> {
+            String exclusion = "leave it out with: " + MirrorOwnership.commandToExclude(mirror.name(), name);
+            switch (plan) {
+                case MirrorTopicPlan.Skip skip -> uncopied.put(name, skip);
+                case MirrorTopicPlan.Reverse reverse ->
+                    uncopied.put(
+                            name,
+                            new MirrorTopicPlan.Skip(
+                                    note(plan), "create a mirror with --reverse for it, and here " + exclusion));
+                case MirrorTopicPlan.Create create
+                when refusals.containsKey(name) ->
+                    uncopied.put(name, new MirrorTopicPlan.Skip(refusals.get(name), "fix that, or " + exclusion));
+                default -> {}
+            }
+        });
+        // Another mirror may copy it. If a copy cannot go on, its partitions fail, which is reported by itself.
+        uncopied.keySet()
+                .removeIf(name -> MirrorTopicPlan.linkTo(context.image(), name, view.clusterId())
+                        .filter(TopicLink::isReadOnly)
+                        .isPresent());
+        return uncopied;
     }
 
     /** The offsets that the source has never used, by topic and partition. */
@@ -131,7 +185,7 @@ final class MirrorTopicSync {
                 "it exists here, and the source has mirrored it from here; that needs --reverse";
             case MirrorTopicPlan.Cycle cycle -> "it is a copy of this cluster's topic";
             case MirrorTopicPlan.Ended ended -> "";
-            case MirrorTopicPlan.Skip(String reason) -> reason;
+            case MirrorTopicPlan.Skip(String reason, String cure) -> reason + "; " + cure;
         };
     }
 
@@ -185,7 +239,11 @@ final class MirrorTopicSync {
                             false,
                             false))));
         } else if (plan instanceof MirrorTopicPlan.Follow follow) {
-            follow.change().ifPresent(commands::add);
+            follow.change()
+                    .map(change -> context.image().supports(Feature.MIRROR_OWNERSHIP)
+                            ? new MetadataCommand.AlterMirror(new MirrorChange.Configure(change))
+                            : change)
+                    .ifPresent(commands::add);
             if (follow.lacksPartitions()) {
                 commands.add(new MetadataCommand.AlterMirror(new MirrorChange.Grow(new MetadataCommand.AddPartitions(
                         name,
@@ -230,6 +288,11 @@ final class MirrorTopicSync {
             }
         });
         return new ChangeOverActions.SyncedTopics(
-                plans.keySet().stream().filter(this::isCopied).toList(), skipped, notes);
+                plans.keySet().stream().filter(this::isCopied).toList(),
+                skipped,
+                notes,
+                MirrorOwnership.mirroredTopics(context.image(), mirror.name()).stream()
+                        .filter(view::lacks)
+                        .toList());
     }
 }

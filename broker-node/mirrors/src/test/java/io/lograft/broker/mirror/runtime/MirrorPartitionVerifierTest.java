@@ -18,6 +18,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
@@ -79,7 +80,8 @@ final class MirrorPartitionVerifierTest {
                         Duration.ZERO,
                         Duration.ZERO,
                         Duration.ofDays(7),
-                        0),
+                        0,
+                        BrokerSettings.DEFAULTS),
                 broker,
                 new Random(1)::nextLong);
         context.metadata()

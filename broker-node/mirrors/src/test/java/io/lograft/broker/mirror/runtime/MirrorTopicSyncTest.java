@@ -19,6 +19,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -65,7 +66,8 @@ final class MirrorTopicSyncTest {
                     Duration.ZERO,
                     Duration.ZERO,
                     Duration.ofDays(7),
-                    0),
+                    0,
+                    BrokerSettings.DEFAULTS),
             Clock.SYSTEM,
             new Random(1)::nextLong);
     private boolean refusesTopics;
@@ -99,6 +101,9 @@ final class MirrorTopicSyncTest {
     @Test
     void aCopyThatWasDeletedAndCameBackWithoutItsLinkIsNamed() {
         metadata.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()))
+                .join();
+        context.metadata()
+                .change(new MirrorChange.Select("first", List.of(), List.of("orders")))
                 .join();
         metadata.topic(new TopicId(9, 9), "orders", 2);
 

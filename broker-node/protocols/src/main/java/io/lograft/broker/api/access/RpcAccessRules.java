@@ -299,8 +299,9 @@ final class RpcAccessRules {
                 })
                 .changesMetadata();
         users(MirrorServiceGrpc.getEndMirrorMethod()).onCluster(ALTER).changesMetadata();
-        // It reads the source with the mirror's credentials.
+        // These two read the source with the mirror's credentials.
         users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);
+        users(MirrorServiceGrpc.getCheckMirrorMethod()).onCluster(ALTER);
         brokers(MirrorServiceGrpc.getReportCopiesMethod());
     }
 
@@ -327,6 +328,7 @@ final class RpcAccessRules {
                 })
                 .changesMetadata();
         users(RestoreServiceGrpc.getFindDeletedTopicMethod()).onCluster(DESCRIBE);
+        users(RestoreServiceGrpc.getDescribeRestoreMethod()).onCluster(DESCRIBE);
         // The permission to delete a topic must not be enough to make the deletion irreversible.
         users(RestoreServiceGrpc.getPurgeTopicMethod())
                 .checks((call, request) -> {

@@ -8,7 +8,6 @@ import io.lograft.metadata.control.PartitionWaitTracker;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.LosslessRestoreEpoch;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -102,10 +101,10 @@ public final class ClusterMetadataProtoEncoder {
                     .ifPresent(reason -> description
                             .getPartitionsBuilder(partition.partition())
                             .setWaitReason(reason.name()));
+            description
+                    .getPartitionsBuilder(partition.partition())
+                    .setIsUncleanEpochLossless(topic.growth().isLossless(partition.lastUncleanEpoch()));
         }
-        LosslessRestoreEpoch.partitionsOf(image, topic)
-                .forEach(partition ->
-                        description.getPartitionsBuilder(partition.partition()).setIsUncleanEpochLossless(true));
         return description.build();
     }
 

@@ -10,6 +10,8 @@ import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.AlterMirrorResponse;
+import io.lograft.proto.v1.CheckMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorResponse;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
 import io.lograft.proto.v1.DescribeMirrorsRequest;
@@ -95,6 +97,11 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     @Override
     public void verifyMirror(VerifyMirrorRequest request, StreamObserver<VerifyMirrorResponse> client) {
         serve(client, () -> mirrors.verify(request));
+    }
+
+    @Override
+    public void checkMirror(CheckMirrorRequest request, StreamObserver<CheckMirrorResponse> client) {
+        serve(client, () -> mirrors.check(request));
     }
 
     @Override

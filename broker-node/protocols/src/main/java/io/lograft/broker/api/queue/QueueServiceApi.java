@@ -9,6 +9,7 @@ import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionAdminOperation.Reset.Cause;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
@@ -204,8 +205,11 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                 }
                 resets.add(Map.entry(
                         QueueServiceCodec.partition(position.getPartition()),
-                        new QueuePartitionAdminOperation.Reset(UnfinishedQueueRecords.decode(
-                                position.getOffset(), position.getUnfinished().toByteArray()))));
+                        new QueuePartitionAdminOperation.Reset(
+                                UnfinishedQueueRecords.decode(
+                                        position.getOffset(),
+                                        position.getUnfinished().toByteArray()),
+                                position.getMirrored() ? Cause.MIRROR : Cause.OPERATOR)));
             }
             Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
                     () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));

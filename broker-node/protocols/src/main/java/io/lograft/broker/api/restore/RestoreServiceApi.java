@@ -20,6 +20,8 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.DescribeRestoreRequest;
+import io.lograft.proto.v1.DescribeRestoreResponse;
 import io.lograft.proto.v1.FindDeletedTopicRequest;
 import io.lograft.proto.v1.FindDeletedTopicResponse;
 import io.lograft.proto.v1.PurgeTopicRequest;
@@ -115,6 +117,16 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
                                                 "this cluster is open to all: the users and ACLs have no effect until you set security.dir")
                                         .build()
                                 : report));
+    }
+
+    @Override
+    public void describeRestore(DescribeRestoreRequest request, StreamObserver<DescribeRestoreResponse> client) {
+        serve(
+                client,
+                () -> cluster.step()
+                        .thenApply(step -> DescribeRestoreResponse.newBuilder()
+                                .setStep(step)
+                                .build()));
     }
 
     /**

@@ -33,6 +33,7 @@ public final class AutoTopicCreator {
     private static final int IN_FLIGHT_MAX = 1_000;
 
     private static final int REPORTED_MAX = 1_000;
+    private static final Set<ErrorCode> REFUSALS = Set.of(ErrorCode.POLICY_VIOLATION, ErrorCode.TOPIC_READ_ONLY);
 
     private final TopicAdminService changes;
     private final MetadataCommandBatchFactory batches;
@@ -78,8 +79,9 @@ public final class AutoTopicCreator {
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.createAutomatically(name);
-            // A policy refuses before the batch is sent.
-            if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
+            // A policy and a mirror refuse before the batch is sent.
+            if (created.state() == Future.State.SUCCESS
+                    && REFUSALS.contains(created.resultNow().error())) {
                 inFlight.remove(name);
                 return refusedByPolicy(name, created.resultNow());
             }
@@ -107,8 +109,8 @@ public final class AutoTopicCreator {
         if (reported.add(name)) {
             LOG.warn("a topic was not created automatically: {}", refusal.message());
         }
-        // Only after this code does a client keep asking, and so notice a restore.
-        return TopicPolicyGuard.isReservation(refusal, name)
+        // Only after this code does a client keep asking, and so notice a restore or a mirror's copy.
+        return refusal.error() == ErrorCode.TOPIC_READ_ONLY || TopicPolicyGuard.isReservation(refusal, name)
                 ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                 : Errors.POLICY_VIOLATION;
     }

@@ -8,6 +8,7 @@ import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.client.Producer;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -65,6 +66,7 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
     private final MirrorSourceConnections connections;
     private final List<Node> bootstrap;
     private final boolean hasTls;
+    private final Optional<String> principal;
     private Map<Integer, Node> brokers = Map.of();
 
     /**
@@ -74,6 +76,7 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
         MirrorSourceClientConfig properties = new MirrorSourceClientConfig(source, configFile);
         bootstrap = properties.bootstrap();
         hasTls = properties.hasTls();
+        principal = properties.principal();
         connections = new MirrorSourceConnections(properties);
     }
 
@@ -209,6 +212,34 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
                 .thenApply(done -> found);
     }
 
+    @Override
+    public CompletableFuture<Settings> brokerSettings(int broker) {
+        return sendRequest(
+                        broker,
+                        describing(ConfigResource.Type.BROKER.id(), List.of(Integer.toString(broker))),
+                        DescribeConfigsResponse.class)
+                .thenApply(response -> {
+                    DescribeConfigsResult result = response.data().results().getFirst();
+                    Settings settings = settingsOf(result);
+                    result.configs().stream()
+                            .filter(config ->
+                                    config.configSource() != DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG.id())
+                            .forEach(config -> settings.values().putIfAbsent(config.name(), ""));
+                    return settings;
+                });
+    }
+
+    @Override
+    public CompletableFuture<List<Producer>> producers(int broker, List<TopicPartition> partitions) {
+        return node(broker)
+                .thenCompose(node -> new MirrorProducerReader(connections, node, brokers.values()).read(partitions));
+    }
+
+    @Override
+    public Optional<String> principal() {
+        return principal;
+    }
+
     static DescribeConfigsRequest.Builder describing(byte type, List<String> names) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData();
         names.forEach(name -> request.resources()
@@ -309,7 +340,15 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
     public CompletableFuture<Acls> acls(int broker) {
         return sendRequest(broker, new DescribeAclsRequest.Builder(AclBindingFilter.ANY), DescribeAclsResponse.class)
                 .thenApply(response -> {
-                    check(response.data().errorCode(), "the list of ACLs");
+                    Errors error = Errors.forCode(response.data().errorCode());
+                    if (error == Errors.SECURITY_DISABLED) {
+                        return new Acls(List.of(), List.of(), List.of(), false);
+                    }
+                    if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+                        throw MirrorFailures.ofSource(refusal(error, "the list of ACLs")
+                                + ". There, the mirror's user needs Describe on the cluster");
+                    }
+                    check(error.code(), "the list of ACLs");
                     Acls acls = new Acls(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
                     for (AclBinding binding : DescribeAclsResponse.aclBindings(response.acls())) {
                         try {

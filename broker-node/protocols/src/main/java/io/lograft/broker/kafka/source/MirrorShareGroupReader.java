@@ -8,6 +8,7 @@ import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -48,9 +49,10 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                                             name,
                                             new GroupState(
                                                     listed.get(name).hasMembers(),
-                                                    starts.get(name),
+                                                    startsOf(starts.get(name)),
                                                     GroupState.Kind.QUEUE,
-                                                    settings.get(name)));
+                                                    settings.get(name),
+                                                    drainedOf(starts.get(name))));
                                 }
                             }
                         }))
@@ -76,8 +78,7 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                 });
     }
 
-    private CompletableFuture<Map<String, Map<TopicPartition, SourceClusterClient.Position>>> starts(
-            List<String> queues) {
+    private CompletableFuture<Map<String, DescribeShareGroupOffsetsResponseGroup>> starts(List<String> queues) {
         DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData();
         queues.forEach(queue -> request.groups()
                 .add(new DescribeShareGroupOffsetsRequestGroup()
@@ -90,8 +91,7 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                         DescribeShareGroupOffsetsResponse.class)
                 .thenApply(response -> response.data().groups().stream()
                         .filter(queue -> isSuccess(queue.errorCode(), queue.groupId()))
-                        .collect(Collectors.toMap(
-                                DescribeShareGroupOffsetsResponseGroup::groupId, MirrorShareGroupReader::startsOf)));
+                        .collect(Collectors.toMap(DescribeShareGroupOffsetsResponseGroup::groupId, queue -> queue)));
     }
 
     private static Map<TopicPartition, SourceClusterClient.Position> startsOf(
@@ -107,6 +107,15 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                                                 : MirroredQueueSyncPlan.UNKNOWN,
                                         ""))));
         return starts;
+    }
+
+    /** A source that does not tell the lag sends -1. */
+    private static Set<TopicPartition> drainedOf(DescribeShareGroupOffsetsResponseGroup queue) {
+        return queue.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.errorCode() == Errors.NONE.code() && partition.lag() == 0)
+                        .map(partition -> new TopicPartition(topic.topicName(), partition.partitionIndex())))
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether there is no error. Throws for a retriable one. */

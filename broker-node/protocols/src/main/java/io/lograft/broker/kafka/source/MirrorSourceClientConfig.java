@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.source;
 
+import io.lograft.access.Names;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
@@ -29,6 +30,8 @@ final class MirrorSourceClientConfig {
     private static final Pattern QUOTED = Pattern.compile("'[^ ]*'");
     private static final Pattern SYSTEM_PROPERTY =
             Pattern.compile("'(org\\.apache\\.kafka|java\\.security)\\.[a-z.]+'");
+    private static final Pattern USER_NAME =
+            Pattern.compile("\\busername\\s*=\\s*(?:\"([^\"]*)\"|'([^']*)'|([^\\s;]+))");
     private static final int WORD_CHARS_MIN = 3;
     private static final int MESSAGE_CHARS_MAX = 500;
 
@@ -90,6 +93,17 @@ final class MirrorSourceClientConfig {
                 .strip()
                 .toUpperCase(Locale.ROOT)
                 .endsWith("SSL");
+    }
+
+    /** Returns the user of a login with a password. */
+    Optional<String> principal() {
+        return USER_NAME
+                .matcher(settings.getOrDefault(KafkaClientConfigParser.JAAS, ""))
+                .results()
+                .flatMap(found -> Stream.of(found.group(1), found.group(2), found.group(3)))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(user -> Names.USER + user);
     }
 
     String clientId() {

@@ -88,7 +88,7 @@ final class RestoreServiceApiTest {
         try (EventLoop loop =
                 EventLoop.withoutThread("restore", access, () -> {}).allowTasks()) {
             var context = new RestoreContext(metadata::image, metadata::submit, null, loop, () -> 0);
-            var api = new RestoreServiceApi(new TopicRestore(context), null, null, null);
+            var api = new RestoreServiceApi(new TopicRestore(context, null), null, null, null);
             var request = RestoreTopicRequest.newBuilder().setName("orders").build();
             GrpcCallerContext.with(Context.current(), access.caller("alice", ""))
                     .run(() -> api.restoreTopic(request, call));

@@ -117,7 +117,7 @@ final class ShareGroupRequestsTest {
     void theLagCountsAllUnfinishedRecordsInTheVersionsThatHaveIt() {
         broker.allowTransactions();
         heartbeat(0);
-        queues.status = new QueuePartitionStatus(4, 100, 10, 2, 1, 0, 7, 0, 3, 0, 0, "", 0);
+        queues.status = new QueuePartitionStatus(4, 100, 10, 2, 1, 0, 7, 0, 3, 0, 0, "", 0, false);
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(QUEUE)

@@ -93,13 +93,14 @@ final class BrokerRestores {
                 RestoreBucketLister.retrying(run.mistake().forRestores(store, run.objects()), restoreLoop::delay),
                 restoreLoop,
                 run.world()::nextLong);
-        topics = new TopicRestore(context);
+        CoordinatorOffsetRestorer offsets = new CoordinatorOffsetRestorer(
+                broker.shareGroups(), process.member().peers(), context);
+        topics = new TopicRestore(context, offsets);
         clusters = new ClusterRestore(
                 context,
                 Optional.of(URL),
                 cluster.sim().cleanup(),
-                new CoordinatorOffsetRestorer(
-                        broker.shareGroups(), process.member().peers(), context),
+                offsets,
                 (saved, jumpCount) -> run.schemas().restore(cluster, broker, saved, jumpCount));
         broker.tasks()
                 .start(new FormerClusterObjectCleaner(

@@ -31,6 +31,8 @@ enum CombinedMistake {
     NONE(null),
     /** Only a broker's memory knows which topics of the source its promotion has made read-only. */
     FREEZE_NOT_STORED(Invariant.FREEZE_IS_STORED),
+    /** A mirror overwrites the offsets of a group that has moved. */
+    OWN_OFFSETS_REPLACED(Invariant.SOURCE_GOVERNS_WHAT_IT_OWNS),
     /** A mirror takes a partition for copied although an open transaction holds records back. */
     OFFSETS_IGNORE_OPEN_TRANSACTIONS(Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER),
     /** A mirror follows its source's deletions at once. */

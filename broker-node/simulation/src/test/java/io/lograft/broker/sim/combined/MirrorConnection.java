@@ -9,6 +9,7 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.client.Producer;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
@@ -157,6 +158,21 @@ final class MirrorConnection implements SourceClusterClient {
     }
 
     @Override
+    public CompletableFuture<Settings> brokerSettings(int broker) {
+        return ask(() -> new Settings(Map.of(), Set.of(), ""));
+    }
+
+    @Override
+    public CompletableFuture<List<Producer>> producers(int broker, List<TopicPartition> partitions) {
+        return ask(List::of);
+    }
+
+    @Override
+    public Optional<String> principal() {
+        return Optional.empty();
+    }
+
+    @Override
     public CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value) {
         return ask(() -> {
                     world.trace(() -> "SOURCE " + topic + " " + key + "=" + value);
@@ -174,6 +190,8 @@ final class MirrorConnection implements SourceClusterClient {
             Map<String, GroupState> groups = new TreeMap<>();
             source.committed().ifPresent(offset -> groups.put(source.group, state(GroupState.Kind.CONSUMERS)));
             groups.put(source.queue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE));
+            groups.put(source.movedGroup, readerOfOutput(GroupState.Kind.CONSUMERS, Map.of()));
+            groups.put(source.movedQueue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE));
             groups.keySet().removeIf(selected.negate());
             return groups;
         });
@@ -181,7 +199,19 @@ final class MirrorConnection implements SourceClusterClient {
 
     @Override
     public CompletableFuture<Map<String, GroupState>> queues(int broker, Map<String, GroupState> listed) {
-        return ask(() -> Map.of(source.queue, state(GroupState.Kind.QUEUE)));
+        return ask(() -> Map.of(
+                source.queue,
+                state(GroupState.Kind.QUEUE),
+                source.movedQueue,
+                readerOfOutput(GroupState.Kind.QUEUE, Map.of("share.auto.offset.reset", "earliest"))));
+    }
+
+    private GroupState readerOfOutput(GroupState.Kind kind, Map<String, String> settings) {
+        return new GroupState(
+                true,
+                Map.of(source.output, new Position(source.log(source.output).stableOffset(), "")),
+                kind,
+                settings);
     }
 
     private GroupState state(GroupState.Kind kind) {
@@ -196,7 +226,7 @@ final class MirrorConnection implements SourceClusterClient {
 
     @Override
     public CompletableFuture<Acls> acls(int broker) {
-        return ask(() -> new Acls(List.of(), List.of(), List.of()));
+        return ask(() -> new Acls(List.copyOf(source.rules), List.of(), List.of()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
@@ -14,9 +15,11 @@ import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.mirror.runtime.MirrorTargetAccessControl;
 import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
+import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.service.ClusterState;
@@ -31,6 +34,7 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress.Attempt;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -44,6 +48,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +82,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
                         new MirrorTargetMetadataClient(new State(process.brokerId(), session), this::submit),
                         new MirrorTargetLogs(process.member().registry(), FetchBatchSource.LOCAL),
                         this,
-                        null,
+                        new Access(session),
                         settings(),
                         process.member().clocks(),
                         world::nextLong),
@@ -97,7 +102,8 @@ final class MirrorHost implements MirrorTargetClusterClient {
                         ? Duration.ofMillis(1)
                         : part.removal().deletionDelay(),
                 Duration.ofDays(7),
-                16 << 20);
+                16 << 20,
+                BrokerSettings.DEFAULTS);
     }
 
     MirrorRuntime runtime() {
@@ -180,7 +186,8 @@ final class MirrorHost implements MirrorTargetClusterClient {
                             .forEach((id, offset) -> offsets.put(
                                     id,
                                     new LocalOffset(
-                                            offset.offset(), offset.leaderEpoch() == CommittedOffset.MIRRORED)));
+                                            offset.offset(),
+                                            offset.leaderEpoch() == CommittedOffset.MIRRORED || replacesOwnOffsets())));
                     return offsets;
                 });
     }
@@ -193,7 +200,10 @@ final class MirrorHost implements MirrorTargetClusterClient {
                 GroupRequest.MemberRef.OUTSIDER,
                 offsets.entrySet().stream()
                         .map(one -> new GroupRequest.OffsetCommit(
-                                one.getKey(), one.getValue().offset(), leaderEpoch, ""))
+                                one.getKey(),
+                                one.getValue().offset(),
+                                replacesOwnOffsets() ? CommittedOffset.MIRRORED : leaderEpoch,
+                                ""))
                         .toList());
         return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
                 .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
@@ -209,7 +219,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<UnfinishedQueueRecords> queueStart(String queue, PartitionId partition) {
+    public CompletableFuture<QueueAdminResult> queueStart(String queue, PartitionId partition) {
         return overGrpc().queueStart(queue, partition);
     }
 
@@ -236,6 +246,10 @@ final class MirrorHost implements MirrorTargetClusterClient {
     @Override
     public CompletableFuture<Void> removeRedrivePositions(String queue) {
         return overGrpc().removeRedrivePositions(queue);
+    }
+
+    private boolean replacesOwnOffsets() {
+        return run.mistake() == CombinedMistake.OWN_OFFSETS_REPLACED;
     }
 
     private MirrorTargetClusterClient overGrpc() {
@@ -270,6 +284,23 @@ final class MirrorHost implements MirrorTargetClusterClient {
                 () -> answer.completeExceptionally(
                         new RequestFailedException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
         return answer;
+    }
+
+    private record Access(BrokerSession session) implements MirrorTargetAccessControl {
+        @Override
+        public boolean isSuperUser(String user) {
+            return false;
+        }
+
+        @Override
+        public Optional<AclEvaluator> enforced() {
+            return Optional.of(new AclEvaluator(session.image().access().values(), Set.of()));
+        }
+
+        @Override
+        public CompletableFuture<MetadataCommandReply> submit(MirrorChange.CopyAccess copy) {
+            return session.submit(new MetadataCommand.AlterMirror(copy));
+        }
     }
 
     /** A mirror does not ask who votes. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.access.AccessRule;
 import io.lograft.broker.mirror.ModelSource;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.sim.world.SimWorld;
@@ -8,10 +9,12 @@ import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,6 +36,11 @@ final class MirrorSource {
     /** A queue that is always as far as the stage. */
     final String queue;
 
+    /** A group and a queue that read the output here, and also move to the other cluster. */
+    final String movedGroup;
+
+    final String movedQueue;
+    final Set<AccessRule> rules = new LinkedHashSet<>();
     final MirroredInput removal;
 
     /** The offsets of the input that a fetch has found deleted, each with the offset of that fetch. */
@@ -63,6 +71,8 @@ final class MirrorSource {
         this.output = new TopicPartition("remote-out-" + cluster.number(), 0);
         this.group = "remote-stage-" + cluster.number();
         this.queue = "remote-queue-" + cluster.number();
+        this.movedGroup = "remote-moved-group-" + cluster.number();
+        this.movedQueue = "remote-moved-queue-" + cluster.number();
         logs.put(input, new ModelSource(0));
         logs.put(output, new ModelSource(0));
     }

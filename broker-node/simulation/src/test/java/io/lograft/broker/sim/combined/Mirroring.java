@@ -8,6 +8,7 @@ import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -34,6 +35,7 @@ final class Mirroring implements CombinedPart {
     private CombinedCluster cluster;
     private MirrorSource source;
     private MirrorChecker checker;
+    private MirrorOwnershipDraws ownership;
     private Optional<EndMirrorResponse> ending;
     private long sourceDiesAtMs;
     private int commandCount;
@@ -72,6 +74,7 @@ final class Mirroring implements CombinedPart {
         cluster = in;
         source = new MirrorSource(in, removal);
         checker = new MirrorChecker(in, source);
+        ownership = new MirrorOwnershipDraws(in, source);
         ending = Optional.empty();
         sourceDiesAtMs = world.chance(0.5) || run.mistake().neededInput().isPresent()
                 ? world.nowMs() + world.between(2_000, 12_000)
@@ -84,11 +87,14 @@ final class Mirroring implements CombinedPart {
         Mirror mirror = new Mirror(
                 MIRROR,
                 new Mirror.Source("source:9092", "", MirrorSource.CLUSTER_ID),
-                Mirror.Selection.ALL,
+                new Mirror.Selection(List.of("remote-.*"), List.of(), List.of()),
                 0,
                 removal == MirroredInput.EXPIRED,
                 Mirror.State.RUNNING);
-        if (cluster.administer(new MetadataCommand.AlterMirror(new MirrorChange.Define(mirror)))) {
+        if (cluster.administer(new MetadataCommand.AlterMirror(new MirrorChange.Define(mirror)))
+                && cluster.administer(new MetadataCommand.AlterMirror(
+                        new MirrorChange.FollowAccess(mirror, FollowedAccess.Scope.ACLS)))) {
+            ownership.begin();
             checker.watch();
             cluster.after(world.between(1_500, 6_000), this::command);
         } else {
@@ -169,7 +175,7 @@ final class Mirroring implements CombinedPart {
     @Override
     public Optional<SimulationFailure> unrest() {
         return ending.isPresent()
-                ? checker.audit(ending.get())
+                ? checker.audit(ending.get()).or(ownership::audit)
                 : Optional.of(Invariant.CHANGE_OVER_ENDS.broken("the last command failed with: " + lastFailure
                         + ", and " + cluster.image().mirrors().progress(MIRROR) + " is stored"));
     }

@@ -51,6 +51,7 @@ record Tally(Map<Tally.Event, Long> counts) {
         MIRROR_PROMOTED,
         MIRROR_FAILED_OVER,
         MIRRORED_OFFSET_HELD_BACK(50),
+        MOVED_BEFORE_ITS_TOPIC,
         MIRRORED_GROUP_AT_RISK(200),
         MIRRORED_INPUT_REMOVED(30),
         MIRRORED_INPUT_HELD(100),

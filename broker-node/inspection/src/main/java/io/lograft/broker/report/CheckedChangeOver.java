@@ -1,0 +1,41 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.LograftException;
+import io.lograft.client.MirrorAdmin;
+import io.lograft.client.MirrorFinding;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A promotion or failover together with the findings of a check, as the CLI and the console show it. A check that fails
+ * never keeps the topics from becoming writable.
+ */
+public record CheckedChangeOver(MirrorAdmin.Ending ending, List<MirrorFinding> findings) {
+
+    /** The check comes last, because the promotion itself brings the last topics, offsets and ACLs. */
+    public static CheckedChangeOver promote(MirrorAdmin mirrors, String name, List<String> topics, Duration timeout) {
+        MirrorAdmin.Ending ending = mirrors.promote(name, topics, timeout);
+        return new CheckedChangeOver(ending, findingsOf(() -> mirrors.check(name, topics)));
+    }
+
+    /** The check comes first, because a mirror that has ended forgets its last comparison with the source. */
+    public static CheckedChangeOver failOver(MirrorAdmin mirrors, String name, List<String> topics, Duration timeout) {
+        List<MirrorFinding> findings = findingsOf(() -> mirrors.checkQuickly(name, topics));
+        return new CheckedChangeOver(mirrors.failOver(name, topics, timeout), findings);
+    }
+
+    /** Returns the findings, or one that says why there are none, as with brokers before 0.8.0. */
+    public static List<MirrorFinding> findingsOf(Supplier<List<MirrorFinding>> check) {
+        try {
+            return check.get();
+        } catch (LograftException failed) {
+            return List.of(new MirrorFinding(
+                    "not-compared",
+                    true,
+                    List.of(),
+                    "the clusters could not be compared: " + failed.reason(),
+                    "compare the topics, groups and ACLs here with those that your applications need"));
+        }
+    }
+}

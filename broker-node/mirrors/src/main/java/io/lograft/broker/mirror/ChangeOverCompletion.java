@@ -1,0 +1,90 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Works out the last command of a {@link MirrorChangeOver}, and what the operator must know about it. Pure.
+ *
+ * @param topics those that become writable
+ * @param copies their partitions, which have stopped
+ */
+record ChangeOverCompletion(
+        ClusterImage image,
+        ChangeOverRequest request,
+        SortedMap<String, TopicId> topics,
+        List<MirrorPartitionReport> copies) {
+
+    SortedMap<TopicId, List<Long>> endOffsets() {
+        return byTopic(MirrorPartitionReport::endOffset);
+    }
+
+    boolean jumps() {
+        return request.isFailover() && image.supports(Feature.OFFSET_JUMPS);
+    }
+
+    /** The source's schema ids have jumped with its offsets, and no schema from after that need have been copied. */
+    int jumpsOfSource() {
+        return topics.values().stream()
+                .flatMap(id -> image.topic(id).stream())
+                .mapToInt(topic -> topic.growth().gapsOf(0).bounds().size() / 2)
+                .max()
+                .orElse(0);
+    }
+
+    /** The topics whose jump would be the same are left out, which keeps the command small. */
+    SortedMap<TopicId, List<Long>> farSourceEnds() {
+        SortedMap<TopicId, List<Long>> ends = byTopic(MirrorPartitionReport::sourceEndOffset);
+        ends.keySet()
+                .retainAll(copies.stream()
+                        .filter(copy -> jumps()
+                                && copy.sourceEndOffset() / OffsetGaps.STEP > copy.endOffset() / OffsetGaps.STEP)
+                        .map(copy -> topics.get(copy.partition().topic()))
+                        .toList());
+        return ends;
+    }
+
+    private SortedMap<TopicId, List<Long>> byTopic(ToLongFunction<MirrorPartitionReport> offset) {
+        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
+        topics.values().forEach(id -> ends.put(id, new ArrayList<>()));
+        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(offset.applyAsLong(copy)));
+        return ends;
+    }
+
+    /** Returns sentences about the source's state. {@code open} has its topics that could not be made read-only. */
+    List<String> notesOnWhatIsLeft(SortedSet<String> open) {
+        List<String> notes = new ArrayList<>();
+        if (!open.isEmpty()) {
+            notes.add("the source still accepts records for " + Amount.some(List.copyOf(open))
+                    + ". To find a producer that was forgotten there, run: lograft mirror check " + request.mirror());
+        }
+        if (request.isFailover() && !topics.isEmpty()) {
+            notes.add(
+                    "the source was not asked for its last records. What it accepted after the end offsets is missing here, and a"
+                            + " transaction may be here only in part");
+            notes.add(
+                    jumps()
+                            ? "new records get offsets far above the end offsets, so these partitions reuse no offset of the source"
+                            : "below metadata version " + Feature.OFFSET_JUMPS.version()
+                                    + ", the offsets and schema ids of the missing records are used again");
+        }
+        // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
+        List<String> left = image.mirrors().progress(request.mirror()).frozen().stream()
+                .filter(topic -> topics.containsKey(topic) ? request.isFailover() : request.endsMirror())
+                .toList();
+        if (!left.isEmpty()) {
+            notes.add("an earlier promotion may have left read.only=true on these topics of the source: "
+                    + Amount.some(left));
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,138 @@
+package io.lograft.broker.mirror.check;
+
+import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.MirrorNameFilter;
+import io.lograft.broker.mirror.MirroredQueueSyncPlan;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.control.MirrorOwnership;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the groups and queues that would not continue here where they are at the source.
+ *
+ * @param source all groups of the source, also those that the mirror does not select
+ */
+public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> source) {
+
+    /** {@code refusals} says why the mirror could not copy the offsets of some groups. */
+    public Stream<Finding> all(MirrorLocalOffsets here, Map<String, String> refusals) {
+        MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
+        List<String> readers = named(this::readsTopics);
+        List<String> selected = selected();
+        List<String> queues = selected.stream()
+                .filter(name -> source.get(name).kind() == GroupState.Kind.QUEUE)
+                .toList();
+        return Stream.of(
+                        Finding.about(
+                                Kind.OFFSETS_NOT_COPIED,
+                                named(group -> group.kind() == GroupState.Kind.FORBIDDEN).stream()
+                                        .filter(filter::selectsGroup)
+                                        .toList(),
+                                "the source does not show the offsets of these groups",
+                                "at the source, give the mirror's user Describe on them, and for share groups DescribeConfigs too"),
+                        selected.stream()
+                                .filter(refusals::containsKey)
+                                .limit(Finding.SUBJECTS_MAX)
+                                .map(name -> refused(name, refusals.get(name))),
+                        ofQueues(queues),
+                        Finding.about(
+                                Kind.GROUPS_LEFT_OUT,
+                                readers.stream()
+                                        .filter(name -> !filter.selectsGroup(name))
+                                        .toList(),
+                                "the mirror's patterns leave out these groups, which read its topics",
+                                "before they start here, set their offsets with \"lograft group reset-offsets\""),
+                        Finding.about(
+                                Kind.GROUPS_AT_SOURCE,
+                                selected.stream()
+                                        .filter(name -> source.get(name).hasMembers())
+                                        .toList(),
+                                "these groups still have members at the source",
+                                "move them, because what they commit there after the change-over is not copied"),
+                        behind(here))
+                .flatMap(Function.identity());
+    }
+
+    /** Returns the selected groups and queues that read the topics. */
+    public List<String> selected() {
+        MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
+        return named(this::readsTopics).stream().filter(filter::selectsGroup).toList();
+    }
+
+    private List<String> named(Predicate<GroupState> isWanted) {
+        return source.keySet().stream()
+                .filter(name -> isWanted.test(source.get(name)))
+                .toList();
+    }
+
+    private boolean readsTopics(GroupState group) {
+        return group.offsets().keySet().stream()
+                .anyMatch(partition -> topics.links().containsKey(partition.topic()));
+    }
+
+    private static Finding refused(String group, String reason) {
+        return new Finding(
+                Kind.OFFSETS_NOT_COPIED,
+                List.of(group),
+                "the offsets of " + TopicNameAndConfigValidator.abbreviate(group) + " are not copied: " + reason,
+                "fix that; if another group or queue has its name here, delete that one");
+    }
+
+    private Stream<Finding> ofQueues(List<String> queues) {
+        if (!topics.image().supports(Feature.STANDBY_MIRRORS)) {
+            return Finding.about(
+                    Kind.OFFSETS_NOT_COPIED,
+                    queues,
+                    "this metadata version copies no queues",
+                    "run: lograft metadata upgrade");
+        }
+        return queues.stream()
+                .flatMap(
+                        name ->
+                                MirroredQueueSyncPlan.notesOn(
+                                                topics.image(),
+                                                name,
+                                                source.get(name).settings())
+                                        .stream()
+                                        .map(
+                                                note -> new Finding(
+                                                        Kind.QUEUE_INCOMPLETE,
+                                                        List.of(name),
+                                                        note,
+                                                        "fix that at the source, or after the change-over with \"lograft queue alter\"")))
+                .limit(Finding.SUBJECTS_MAX);
+    }
+
+    /** The mirror no longer changes these offsets, so the source's group has gone on without them. */
+    private Stream<Finding> behind(MirrorLocalOffsets here) {
+        boolean areAllMirrored = MirrorOwnership.promotedTopics(
+                        topics.image(), topics.mirror().name())
+                .isEmpty();
+        List<String> groups = here.offsets().stream()
+                .filter(offset ->
+                        offset.isOwn() || !topics.isMirrored(offset.partition().topic()))
+                .filter(offset -> Optional.ofNullable(source.get(offset.group().name()))
+                        .map(group -> group.offsets().get(offset.partition()))
+                        .filter(position -> position.offset() > offset.offset())
+                        .isPresent())
+                .map(offset -> offset.group().name())
+                .toList();
+        return Finding.about(
+                Kind.GROUPS_BEHIND,
+                groups,
+                "these groups are further at the source than here, and would repeat that work",
+                "to avoid that, reset them here to the source's offsets"
+                        + (areAllMirrored
+                                ? ". A group or queue that reads only mirrored topics can be deleted here instead, and the mirror copies it again"
+                                : ""));
+    }
+}

@@ -1,0 +1,104 @@
+package io.lograft.broker.mirror.check;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.SourceClusterClient.Producer;
+import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the producers that still write to the source.
+ *
+ * @param producers those that the source knows, which are the idempotent and the transactional ones
+ * @param rules the source's ACLs, as far as they are known. They tell whose the producers may be
+ */
+public record ProducerFindings(CheckedTopics topics, List<Producer> producers, List<AccessRule> rules, long wallMs) {
+    /** A producer that has written within this time may only be pausing. */
+    private static final long RECENT_MS = 300_000;
+
+    /** A producer's last timestamp is its own, and may lag behind the time of its write. */
+    private static final long WRITING_MS = 30_000;
+
+    /** Compares the source's high watermarks at two times, a few seconds apart. */
+    public Stream<Finding> ofMirrored(Map<TopicPartition, Long> before, ChangeOverActions.SourceEnds now) {
+        SortedSet<String> written = now.highWatermarks().entrySet().stream()
+                .filter(end -> !end.getValue().equals(before.get(end.getKey()))
+                        || !end.getValue().equals(now.stableOffsets().get(end.getKey())))
+                .map(end -> end.getKey().topic())
+                .filter(topics::isMirrored)
+                .collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<String> recent = producers.stream()
+                .filter(producer -> wallMs - producer.lastTimestampMs() < RECENT_MS)
+                .map(producer -> producer.partition().topic())
+                .filter(name -> topics.isMirrored(name) && !written.contains(name))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(
+                Finding.about(
+                        Kind.PRODUCERS_WRITING,
+                        written,
+                        "producers still write at the source" + who(written, WRITING_MS) + ", to these topics",
+                        "stop them before you promote the mirror"),
+                Finding.about(
+                        Kind.PRODUCERS_RECENT,
+                        recent,
+                        "nothing is written at the source now, but within the last five minutes producers have written to",
+                        "make sure that they are stopped before you promote the mirror"));
+    }
+
+    /** Finds the records that the source has beyond those that were copied before the change-over. */
+    public Stream<Finding> ofPromoted(Map<TopicPartition, Long> ends) {
+        SortedSet<String> written = ends.entrySet().stream()
+                .filter(end -> !topics.isMirrored(end.getKey().topic()) && end.getValue() > copiedEnd(end.getKey()))
+                .map(end -> end.getKey().topic())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return Finding.about(
+                Kind.RECORDS_LEFT_BEHIND,
+                written,
+                "the source has records" + who(written, RECENT_MS) + " that were not copied before the change-over, in",
+                "stop its producers, and write those records here again; \"" + topics.command("describe")
+                        + "\" shows under END where they begin");
+    }
+
+    private long copiedEnd(TopicPartition partition) {
+        List<Long> ends = topics.links().get(partition.topic()).endOffsets();
+        return partition.partition() < ends.size() ? ends.get(partition.partition()) : 0;
+    }
+
+    /** Kafka tells neither a producer's user nor its address, so this also names the users that may write. */
+    private String who(Set<String> written, long withinMs) {
+        List<String> ids = producers.stream()
+                .filter(producer -> written.contains(producer.partition().topic()))
+                .filter(producer -> producer.isInTransaction() || wallMs - producer.lastTimestampMs() < withinMs)
+                .map(producer -> producer.transactionalId()
+                        .map(id -> "transactional id " + TopicNameAndConfigValidator.abbreviate(id))
+                        .orElse("producer id " + producer.id()))
+                .distinct()
+                .toList();
+        List<String> users = rules.stream()
+                .filter(rule -> !rule.isDeny() && rule.operation().includes(Operation.WRITE))
+                .filter(rule -> written.stream().map(Resource::topic).anyMatch(rule::isAbout))
+                .map(AccessRule::principal)
+                .distinct()
+                .sorted()
+                .toList();
+        List<String> parts = new ArrayList<>();
+        if (!ids.isEmpty()) {
+            parts.add(Finding.listed(ids));
+        }
+        if (!users.isEmpty()) {
+            parts.add("its ACLs admit " + Finding.listed(users));
+        }
+        return parts.isEmpty() ? "" : " (" + String.join("; ", parts) + ")";
+    }
+}

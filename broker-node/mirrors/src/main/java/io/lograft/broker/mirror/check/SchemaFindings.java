@@ -1,0 +1,41 @@
+package io.lograft.broker.mirror.check;
+
+import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.model.InternalTopic;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Finds the schemas that consumers or producers would miss here. */
+public record SchemaFindings(CheckedTopics topics) {
+    /** The topics in which the registries of Lograft, Confluent or Karapace, and Apicurio keep their schemas. */
+    private static final List<String> REGISTRY_TOPICS =
+            List.of(InternalTopic.SCHEMAS.topicName(), "_schemas", "kafkasql-journal");
+
+    /**
+     * For a mirror without a registry. Kafka's protocol shows only whether the source has a registry's topic. A registry
+     * whose topic is copied can move here with it.
+     */
+    public Stream<Finding> withoutRegistry(SourceClusterMetadata source) {
+        boolean hasRegistryHere = REGISTRY_TOPICS.stream()
+                .anyMatch(name -> topics.image().topic(name).isPresent());
+        return Finding.about(
+                Kind.SCHEMAS_NOT_COPIED,
+                REGISTRY_TOPICS.stream()
+                        .filter(name -> source.topics().containsKey(name) && !hasRegistryHere)
+                        .toList(),
+                "the mirror copies no schemas, and this cluster has none, but a registry keeps some in the source's topic",
+                "copy them with \"lograft schema import\", or create the mirror with --schema-registry URL");
+    }
+
+    /** {@code notes} are those of a copy of the source's registry. */
+    public Stream<Finding> ofCopy(List<String> notes) {
+        return notes.stream()
+                .limit(Finding.SUBJECTS_MAX)
+                .map(note -> new Finding(
+                        Kind.SCHEMAS_NOT_COPIED,
+                        List.of(),
+                        "the copy of the source's registry is incomplete: " + note,
+                        "fix that at the source's registry, or register those schemas here after the change-over"));
+    }
+}

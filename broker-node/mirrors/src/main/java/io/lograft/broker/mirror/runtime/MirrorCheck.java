@@ -1,0 +1,124 @@
+package io.lograft.broker.mirror.runtime;
+
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.mirror.ChangeOverRequest;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.check.AccessFindings;
+import io.lograft.broker.mirror.check.CheckedTopics;
+import io.lograft.broker.mirror.check.Finding;
+import io.lograft.broker.mirror.check.TopicFindings;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.CheckMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorResponse;
+import io.lograft.proto.v1.MirrorFinding;
+import io.lograft.proto.v1.UpkeepStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves one request to check a mirror. If the source does not answer, it returns what the mirror found when it last
+ * compared the clusters by itself. It blocks the request's thread, which serves as the loop of its task.
+ */
+record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
+    /** A failover must not wait long for a source that is gone. */
+    private static final long QUICK_MS = 3_000;
+
+    private static final long THOROUGH_MS = 90_000;
+
+    CheckMirrorResponse run() {
+        Mirror mirror = context.metadata().mirror(request.getName());
+        return MirrorTaskLoop.runHere(context, mirror, loop -> check(mirror, loop));
+    }
+
+    private CheckMirrorResponse check(Mirror mirror, MirrorLoop loop) {
+        UpkeepStatus upkeep =
+                await(MirrorStatusSnapshot.of(context, mirror.name())).syncStatus();
+        List<MirrorFinding> findings = new ArrayList<>();
+        CompletableFuture<List<Finding>> compared = Task.queue(1).supply(() -> compare(mirror, loop, upkeep));
+        long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
+        try {
+            if (!Task.awaitUpTo(limitMs, compared)) {
+                throw MirrorFailures.ofSource("it has not answered within " + Amount.ofSeconds(limitMs / 1_000));
+            }
+            findings.addAll(messages(await(compared)));
+        } catch (RequestFailedException failure) {
+            if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
+                throw failure;
+            }
+            findings.add(message(unreachable(failure, upkeep)));
+            upkeep.getFindingsList().stream().filter(this::isRequested).forEach(findings::add);
+        }
+        MirrorStatusSnapshot status = await(MirrorStatusSnapshot.of(context, mirror.name()));
+        findings.addAll(messages(
+                new TopicFindings(topics(mirror)).ofCopies(status.copies()).toList()));
+        findings.addAll(messages(
+                AccessFindings.ofLostWrites(topics(mirror), context.clock().wallMs())
+                        .toList()));
+        findings.sort(Comparator.comparing(finding -> !finding.getSerious()));
+        return CheckMirrorResponse.newBuilder().addAllFindings(findings).build();
+    }
+
+    private List<Finding> compare(Mirror mirror, MirrorLoop loop, UpkeepStatus upkeep) {
+        SourceClusterClient source = loop.source();
+        MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
+        CheckedTopics topics = topics(mirror);
+        for (String name : topics.requested()) {
+            if (!topics.links().containsKey(name) && !atSource.plans().containsKey(name)) {
+                throw ChangeOverRequest.unknownTopic(mirror.name(), name);
+            }
+        }
+        MirrorComparison comparison = new MirrorComparison(context, topics, source, atSource);
+        List<Finding> findings = new ArrayList<>(comparison.ofTopics(upkeep.getRefusedTopicsMap()));
+        findings.addAll(comparison.ofClients(upkeep.getRefusedGroupsMap()));
+        findings.addAll(comparison.ofSchemas());
+        if (!request.getQuick()) {
+            findings.addAll(comparison.ofProducers());
+        }
+        findings.sort(Comparator.comparing(Finding::kind));
+        return findings;
+    }
+
+    /** The mirror's own comparison is about all topics. */
+    private boolean isRequested(MirrorFinding finding) {
+        return request.getTopicsCount() == 0
+                || !finding.getKind().startsWith("topic")
+                || !Collections.disjoint(finding.getSubjectsList(), request.getTopicsList());
+    }
+
+    private CheckedTopics topics(Mirror mirror) {
+        return CheckedTopics.of(context.image(), mirror, request.getTopicsList());
+    }
+
+    private static Finding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
+        return Finding.notCompared(
+                "source",
+                failure.getMessage(),
+                upkeep.hasFindingsAgeMs()
+                        ? "if it is gone, go by the other findings, which are from "
+                                + Amount.ofSeconds(upkeep.getFindingsAgeMs() / 1_000) + " ago"
+                        : "if it is gone, compare the topics, groups and ACLs here with those that your applications need");
+    }
+
+    static List<MirrorFinding> messages(List<Finding> findings) {
+        return findings.stream().map(MirrorCheck::message).toList();
+    }
+
+    private static MirrorFinding message(Finding finding) {
+        return MirrorFinding.newBuilder()
+                .setKind(finding.kind().word())
+                .setSerious(finding.kind().isSerious())
+                .addAllSubjects(finding.subjects())
+                .setProblem(finding.problem())
+                .setCure(finding.cure())
+                .build();
+    }
+}

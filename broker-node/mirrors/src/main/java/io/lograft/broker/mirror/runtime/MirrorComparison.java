@@ -1,0 +1,173 @@
+package io.lograft.broker.mirror.runtime;
+
+import static io.lograft.broker.concurrent.Task.await;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.mirror.check.AccessFindings;
+import io.lograft.broker.mirror.check.BrokerSettingFindings;
+import io.lograft.broker.mirror.check.CheckedTopics;
+import io.lograft.broker.mirror.check.Finding;
+import io.lograft.broker.mirror.check.GroupFindings;
+import io.lograft.broker.mirror.check.ProducerFindings;
+import io.lograft.broker.mirror.check.SchemaFindings;
+import io.lograft.broker.mirror.check.SourceAccess;
+import io.lograft.broker.mirror.check.TopicFindings;
+import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Reads a mirror's source for the classes of the package {@code check}, and changes nothing. A part that cannot be read
+ * becomes a finding, so it hides no other. For the task of a loop that polls the source.
+ */
+record MirrorComparison(
+        MirrorContext context, CheckedTopics topics, SourceClusterClient source, MirrorTopicSync atSource) {
+    static final String GROUPS = "groups";
+
+    private static final String TRY_AGAIN = "fix that, and run the check again";
+
+    /** Long enough to see a producer that writes every second or two. */
+    private static final long WATCH_MS = 3_000;
+
+    /** Takes the refusals of {@link MirrorTopicSync#apply}, and asks the source nothing more. */
+    List<Finding> ofTopics(Map<String, String> refusals) {
+        return new TopicFindings(topics)
+                .ofTopics(view(), atSource.plans(), atSource.uncopied(refusals))
+                .toList();
+    }
+
+    /** Compares the groups, queues, ACLs, users and the brokers' settings. It takes why some groups are not copied. */
+    List<Finding> ofClients(Map<String, String> refusedGroups) {
+        List<String> readers = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>(attempt(GROUPS, () -> {
+            GroupFindings groups = new GroupFindings(
+                    topics, MirrorOffsetSync.groups(mirror().with(Mirror.Selection.ALL), source, view()));
+            readers.addAll(groups.selected());
+            return groups.all(
+                    new MirrorLocalOffsetReader(context, topics.links().keySet()).read(), refusedGroups);
+        }));
+        SourceClusterClient.Settings broker = brokerSettings();
+        findings.addAll(
+                new BrokerSettingFindings(broker, context.settings().broker().at(topics.image()))
+                        .all()
+                        .toList());
+        List<Finding> ofAccess = attempt("ACLs", () -> ofAccess(broker, readers));
+        // A cluster that is open to all locks nobody out, whatever the source's ACLs are.
+        ofAccess.stream()
+                .filter(finding -> !finding.kind().isSerious()
+                        || context.access().enforced().isPresent())
+                .forEach(findings::add);
+        return findings;
+    }
+
+    private SourceClusterClient.Settings brokerSettings() {
+        try {
+            return await(source.brokerSettings(view().anyBroker()));
+        } catch (RuntimeException failure) {
+            return new SourceClusterClient.Settings(
+                    Map.of(), Set.of(), MirrorFailures.of(failure).getMessage());
+        }
+    }
+
+    private Stream<Finding> ofAccess(SourceClusterClient.Settings broker, List<String> groups) {
+        SourceAccess access = readAccess(broker);
+        return context.access()
+                .enforced()
+                .map(here -> new AccessFindings(topics, access, here).all(groups))
+                .orElseGet(() -> AccessFindings.ofOpenCluster(access));
+    }
+
+    /** It reads passwords only for a mirror that copies them. */
+    private SourceAccess readAccess(SourceClusterClient.Settings broker) {
+        if (topics.image().mirrors().progress(mirror().name()).access().scope() == FollowedAccess.Scope.USERS) {
+            List<AccessEntry> users = MirrorAclSync.read(context, mirror(), source, FollowedAccess.Scope.USERS)
+                    .entries();
+            return new SourceAccess(users, true, false, true, Optional.empty());
+        }
+        SourceClusterClient.Acls acls = await(source.acls(view().anyBroker()));
+        return new SourceAccess(
+                List.copyOf(acls.rules()),
+                false,
+                !acls.areEnforced() || SourceAccess.isOpenWithoutAcl(broker),
+                atSource.isSourceLograft() || SourceAccess.hasOtherLogins(broker),
+                source.principal());
+    }
+
+    /** A running mirror copies the registry now, as its next round would. Once it has ended, the ids are this cluster's. */
+    List<Finding> ofSchemas() {
+        Optional<MirrorSchemaCopier> copier = mirror().state() == Mirror.State.RUNNING
+                ? context.sources().schemas(mirror().source())
+                : Optional.empty();
+        return attempt(
+                "schemas",
+                () -> ofSchemas(copier.map(schemas -> await(schemas.copyAll())).orElse(List.of())).stream());
+    }
+
+    /** Takes the notes of a copy of the source's registry, if the mirror has one. */
+    List<Finding> ofSchemas(List<String> notes) {
+        SchemaFindings schemas = new SchemaFindings(topics);
+        return (mirror().source().registryUrl().isEmpty() ? schemas.withoutRegistry(view()) : schemas.ofCopy(notes))
+                .toList();
+    }
+
+    /** Watches the source's ends for a few seconds, if any topic is still mirrored. */
+    List<Finding> ofProducers() {
+        return attempt("producers", () -> {
+            List<String> names = topics.links().keySet().stream()
+                    .filter(name -> view().topics().containsKey(name) && !atSource.isCopyAtSource(name))
+                    .filter(name -> view().replacement(mirror(), topics.links().get(name), name)
+                            .isEmpty())
+                    .toList();
+            MirrorSourceTopicAdmin admin = new MirrorSourceTopicAdmin(mirror(), source, names);
+            SortedMap<TopicPartition, Long> before = admin.offsets(view(), SourceClusterClient.Edge.HIGH_WATERMARK);
+            Task.sleep(names.stream().anyMatch(topics::isMirrored) ? WATCH_MS : 0);
+            ChangeOverActions.SourceEnds now = admin.ends();
+            ProducerFindings producers = new ProducerFindings(
+                    topics,
+                    admin.producers(view()),
+                    knownRules(),
+                    context.clock().wallMs());
+            return Stream.concat(producers.ofMirrored(before, now), producers.ofPromoted(now.highWatermarks()));
+        });
+    }
+
+    /** The ACLs only help to name producers, and {@link #ofClients} reports if they cannot be read. */
+    private List<AccessRule> knownRules() {
+        try {
+            return await(source.acls(view().anyBroker())).rules();
+        } catch (RequestFailedException unreadable) {
+            return List.of();
+        }
+    }
+
+    private static List<Finding> attempt(String part, Supplier<Stream<Finding>> comparison) {
+        try {
+            return comparison.get().toList();
+        } catch (RuntimeException failure) {
+            return List.of(Finding.notCompared(part, MirrorFailures.of(failure).getMessage(), TRY_AGAIN));
+        }
+    }
+
+    private Mirror mirror() {
+        return topics.mirror();
+    }
+
+    private SourceClusterMetadata view() {
+        return atSource.view();
+    }
+}

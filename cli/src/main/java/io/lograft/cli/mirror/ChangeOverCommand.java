@@ -1,0 +1,121 @@
+package io.lograft.cli.mirror;
+
+import io.lograft.broker.report.CheckedChangeOver;
+import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.WaitNotice;
+import io.lograft.cli.mirror.MirrorCommand.MirrorSubcommand;
+import io.lograft.client.Lograft;
+import io.lograft.client.MirrorAdmin;
+import io.lograft.model.Amount;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mirror promote} and {@code mirror failover}: the commands that make mirrored topics writable. */
+abstract class ChangeOverCommand extends MirrorSubcommand {
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "Only this topic; may be repeated. Default: all, and the mirror ends.")
+    List<String> topics = List.of();
+
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "Give up after this time. Default: 60.")
+    private int seconds = 60;
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the present state and the groups that would be named, and change nothing.")
+    private boolean isDryRun;
+
+    abstract CheckedChangeOver plan(MirrorAdmin mirrors);
+
+    abstract CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout);
+
+    @Override
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
+        if (seconds < 1 || seconds > 3_600) {
+            throw wrongUsage("--wait is " + seconds + ", allowed are 1 to 3600");
+        }
+        MirrorAdmin mirrors = cluster.admin().mirrors();
+        try (var _ = isDryRun
+                ? WaitNotice.of(context.err(), "comparing the clusters")
+                : WaitNotice.of(
+                        context.err(),
+                        "waiting",
+                        () -> mirrors.changeOverWait(name).orElse("the clusters are being compared"))) {
+            return result(context, isDryRun ? plan(mirrors) : execute(mirrors, Duration.ofSeconds(seconds)));
+        }
+    }
+
+    private CliCommandResult result(CliContext context, CheckedChangeOver done) {
+        MirrorAdmin.Ending answer = done.ending();
+        List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
+                .map(group -> new MirrorAdmin.GroupToRewind(
+                        group.group(), group.topics(), context.againstThisCluster(group.command())))
+                .toList();
+        MirrorAdmin.Ending ending =
+                new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups, answer.skippedRecords());
+        return CliCommandResult.of(MirrorJson.of(ending, done.findings()), out -> {
+            out.print(MirrorStatusFormatter.partitions(ending.partitions()));
+            MirrorStatusFormatter.printNotes(out, ending.notes());
+            MirrorStatusFormatter.printFindings(out, done.findings());
+            ending.skippedRecords()
+                    .forEach(loss -> out.println(TerminalEscaper.escapeLine(
+                            "group " + loss.group() + (isDryRun ? " would skip" : " skips") + " up to "
+                                    + Amount.of(loss.recordCount(), "deleted record") + " of "
+                                    + Amount.some(loss.topics()))));
+            if (!groups.isEmpty()) {
+                out.println("These groups could skip records. Rewind them before their consumers start:");
+                groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
+            }
+        });
+    }
+
+    /** {@code mirror promote}. */
+    @Command(
+            name = "promote",
+            description = {
+                "Make mirrored topics writable, without losing a record. Stop the source's producers first.",
+                "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only."
+            },
+            footer = {"", "Example:", "  lograft mirror promote old"})
+    static final class Promote extends ChangeOverCommand {
+        @Override
+        CheckedChangeOver plan(MirrorAdmin mirrors) {
+            return new CheckedChangeOver(
+                    mirrors.planPromotion(name, topics),
+                    CheckedChangeOver.findingsOf(() -> mirrors.check(name, topics)));
+        }
+
+        @Override
+        CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout) {
+            return CheckedChangeOver.promote(mirrors, name, topics, timeout);
+        }
+    }
+
+    /** {@code mirror failover}. */
+    @Command(
+            name = "failover",
+            description = {
+                "Make mirrored topics writable without waiting for the source, because it is gone.",
+                "Records that were not copied yet are missing. It prints the lag that was last known, and the groups to rewind."
+            },
+            footer = {"", "Example:", "  lograft mirror failover old"})
+    static final class FailOver extends ChangeOverCommand {
+        @Override
+        CheckedChangeOver plan(MirrorAdmin mirrors) {
+            return new CheckedChangeOver(
+                    mirrors.planFailover(name, topics),
+                    CheckedChangeOver.findingsOf(() -> mirrors.checkQuickly(name, topics)));
+        }
+
+        @Override
+        CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout) {
+            return CheckedChangeOver.failOver(mirrors, name, topics, timeout);
+        }
+    }
+}
