@@ -7,6 +7,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.plan.ApplyChange;
 import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyStep;
+import io.lograft.cli.apply.plan.MirroredTopicSteps;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -35,6 +37,8 @@ final class ApplyPlanValidator {
     /** The topics that earlier steps create or change, which the brokers cannot judge yet. */
     private final Set<String> changedTopics = new HashSet<>();
 
+    private final MirroredTopicSteps mirrored = new MirroredTopicSteps();
+
     ApplyPlanValidator(Admin admin, ApplyPlan plan) {
         this.admin = admin;
         this.plan = plan;
@@ -45,7 +49,7 @@ final class ApplyPlanValidator {
         List<ApplyStep> steps = new ArrayList<>();
         for (ApplyStep step : plan.steps()) {
             try {
-                steps.add(validated(step));
+                unlessMirrored(step).ifPresent(steps::add);
                 if (steps.size() > 1 && step.change() instanceof ApplyChange.AlterAccess access) {
                     requireRightToChange(access);
                 }
@@ -53,7 +57,7 @@ final class ApplyPlanValidator {
                 throw refusal(step, refused);
             }
         }
-        return new ApplyPlan(steps, plan.notes());
+        return new ApplyPlan(steps, notes());
     }
 
     /** Like {@link #forRun}, but a missing right gives a note, so that a user who may only describe sees the plan. */
@@ -62,7 +66,7 @@ final class ApplyPlanValidator {
         List<String> denials = new ArrayList<>();
         for (ApplyStep step : plan.steps()) {
             try {
-                steps.add(validated(step));
+                unlessMirrored(step).ifPresent(steps::add);
             } catch (LograftException refused) {
                 if (!refused.code().isDenial()) {
                     throw refusal(step, refused);
@@ -71,12 +75,33 @@ final class ApplyPlanValidator {
                 denials.add(refused.reason());
             }
         }
-        List<String> notes = new ArrayList<>(plan.notes());
+        List<String> notes = notes();
         if (!denials.isEmpty()) {
             notes.add("the brokers have not validated " + Amount.of(denials.size(), "step")
                     + " that you may not apply: " + denials.getFirst());
         }
         return new ApplyPlan(steps, notes);
+    }
+
+    private List<String> notes() {
+        List<String> notes = new ArrayList<>(plan.notes());
+        notes.addAll(mirrored.notes());
+        return notes;
+    }
+
+    /** Validates a step, and returns what of it is not a mirror's to do. */
+    private Optional<ApplyStep> unlessMirrored(ApplyStep step) {
+        if (mirrored.needsKeptName(step)) {
+            return mirrored.leave(step, "it needs a topic that the mirror has not created yet");
+        }
+        try {
+            return Optional.of(validated(step));
+        } catch (LograftException refused) {
+            if (refused.code() != ErrorCode.TOPIC_READ_ONLY) {
+                throw refused;
+            }
+            return mirrored.leave(step, refused.reason());
+        }
     }
 
     private ApplyStep validated(ApplyStep step) {
@@ -97,7 +122,8 @@ final class ApplyPlanValidator {
             case ApplyChange.AlterQueue alter -> admin.queues().alter(alter.name(), Map.of(), List.of());
             case ApplyChange.AlterSubject alter -> admin.schemas().configure(alter.name(), Map.of());
             case ApplyChange.AlterAccess access -> requireSecurity(access);
-            case ApplyChange.AddQueueTopics _,
+            case ApplyChange.AlterMirroredTopic _,
+                    ApplyChange.AddQueueTopics _,
                     ApplyChange.RegisterSchema _,
                     ApplyChange.DeleteTopic _,
                     ApplyChange.DeleteQueue _,

@@ -168,6 +168,10 @@ record ClusterSnapshotReader(Admin admin) {
         return topics;
     }
 
+    boolean isMirrored(TopicDescription topic) {
+        return withSources(topic).flatMap(ClusterSnapshot.Topic::mirror).isPresent();
+    }
+
     /** Returns empty if the topic was deleted a moment ago. */
     private Optional<ClusterSnapshot.Topic> withSources(TopicDescription topic) {
         return unless(ErrorCode.UNKNOWN_TOPIC, () -> admin.operations().topicSettings(topic.name()))

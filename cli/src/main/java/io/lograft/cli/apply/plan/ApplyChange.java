@@ -30,6 +30,9 @@ public sealed interface ApplyChange {
     /** Changes the settings of a topic. */
     record AlterTopic(String name, Map<String, String> set, Set<String> remove) implements ApplyChange {}
 
+    /** Waits until a mirror has created a topic, and gives it the settings that no mirror copies. */
+    record AlterMirroredTopic(String name, Map<String, String> set) implements ApplyChange {}
+
     /** Increases the partitions of a topic. */
     record AddPartitions(String name, int presentCount, int count) implements ApplyChange {}
 

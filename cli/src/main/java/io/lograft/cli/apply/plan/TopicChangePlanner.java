@@ -12,6 +12,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
+import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
@@ -93,19 +94,43 @@ record TopicChangePlanner(
         checkShape(topic, present);
         SettingsDifference config = difference(topic, present);
         int partitionCount = topic.partitionCount().orElse(present.partitionCount());
-        if (present.mirror().isPresent() && (!config.isEmpty() || partitionCount > present.partitionCount())) {
-            throw topic.position()
-                    .refusal(
-                            ErrorCode.TOPIC_READ_ONLY,
-                            "topic " + topic.name() + " differs from the file, but mirror "
-                                    + present.mirror().get()
-                                    + " copies it; change it at the source, or promote it first");
+        if (present.mirror().isPresent()) {
+            changeCopy(topic, present, config, partitionCount);
+            return;
         }
         if (!config.isEmpty()) {
             alter(topic, present, config);
         }
         if (partitionCount > present.partitionCount()) {
             grow(topic, present.partitionCount(), partitionCount);
+        }
+    }
+
+    /** The same files are applied to a source and its standby. The mirror brings what the source owns. */
+    private void changeCopy(
+            Declarations.Topic topic, ClusterSnapshot.Topic present, SettingsDifference config, int partitionCount) {
+        Map<String, String> own = new TreeMap<>(config.set());
+        own.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
+        SettingsDifference ofStandby = SettingsDifference.toReach(DeclaredSettings.TOPIC, own, Map.of())
+                .removing(List.copyOf(config.remove()));
+        if (!ofStandby.isEmpty()) {
+            alter(topic, present, ofStandby);
+        }
+        List<String> ofSource = config.keys()
+                .filter(key -> !MirroredTopicSettingFilter.isClusterLocal(key))
+                .sorted()
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (partitionCount > present.partitionCount()) {
+            ofSource.add("partitions");
+        }
+        if (!ofSource.isEmpty()) {
+            plan.note("topic " + topic.name() + " differs from the file in " + String.join(", ", ofSource)
+                    + ", which mirror " + present.mirror().orElseThrow()
+                    + " copies from its source; apply the file there");
+        }
+        if (topic.replicaCount().orElse(present.replicaCount()) != present.replicaCount()) {
+            plan.note("topic " + topic.name() + " has " + Amount.of(present.replicaCount(), "replica")
+                    + ", as a mirror has created it; change that with lograft partition reassign");
         }
     }
 
@@ -121,7 +146,8 @@ record TopicChangePlanner(
                             has + present.partitionCount() + " partitions, and cannot get fewer; write partitions: "
                                     + present.partitionCount());
         }
-        if (topic.replicaCount().orElse(present.replicaCount()) != present.replicaCount()) {
+        if (topic.replicaCount().orElse(present.replicaCount()) != present.replicaCount()
+                && present.mirror().isEmpty()) {
             throw topic.position()
                     .refusal(
                             ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -168,7 +194,7 @@ record TopicChangePlanner(
                 && !isDerived
                 && !takesDeadLetters(present.effective())
                 && !takesDeadLetters(declared)
-                && present.mirror().isEmpty();
+                && (present.mirror().isEmpty() || MirroredTopicSettingFilter.isClusterLocal(key));
     }
 
     private void alter(Declarations.Topic topic, ClusterSnapshot.Topic present, SettingsDifference config) {

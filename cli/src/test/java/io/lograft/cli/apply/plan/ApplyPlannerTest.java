@@ -129,6 +129,24 @@ class ApplyPlannerTest {
     }
 
     @Test
+    void aMirroredTopicGetsOnlyTheSettingsThatNoMirrorCopies() {
+        ModelCluster cluster = ModelCluster.of("topics: []");
+        cluster.topics.put("copy", topic("copy", false, Optional.of("standby")));
+
+        ApplyPlan plan = cluster.plan(
+                "topics: [{name: copy, partitions: 2, config: {retention.ms: 3d, min.insync.replicas: 1}}]",
+                PruneMode.NOTHING);
+
+        assertThat(plan.steps())
+                .extracting(ApplyStep::change)
+                .containsExactly(new ApplyChange.AlterTopic("copy", Map.of("min.insync.replicas", "1"), Set.of()));
+        assertThat(plan.notes())
+                .singleElement()
+                .asString()
+                .contains("retention.ms, partitions, which mirror standby copies");
+    }
+
+    @Test
     void pruningKeepsTopicsThatSomethingElseNeeds() {
         ModelCluster cluster = ModelCluster.of("""
                 topics: [{name: unused}, {name: read}, {name: t-replaced-0123abcd-1}]
@@ -138,8 +156,6 @@ class ApplyPlannerTest {
         cluster.topics.put("__schemas", topic("__schemas", true, Optional.empty()));
         cluster.apply("{owns: {topics: ['*']}, topics: []}", PruneMode.ALL);
         assertThat(cluster.topics).containsOnlyKeys("read", "dlq.q", "copy", "__schemas", "t-replaced-0123abcd-1");
-        assertThatThrownBy(() -> cluster.plan("topics: [{name: copy, partitions: 2}]", PruneMode.NOTHING))
-                .hasMessageContaining("mirror standby copies it");
         assertThatThrownBy(() -> cluster.plan("topics: [{name: __schemas}]", PruneMode.NOTHING))
                 .hasMessageContaining("is internal");
     }

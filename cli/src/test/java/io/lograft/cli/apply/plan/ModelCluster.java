@@ -138,6 +138,7 @@ final class ModelCluster {
             }
             case ApplyChange.CreateTopic(NewTopic topic) -> create(topic);
             case ApplyChange.AlterTopic alter -> alterTopic(alter.name(), alter.set(), alter.remove());
+            case ApplyChange.AlterMirroredTopic alter -> alterTopic(alter.name(), alter.set(), Set.of());
             case ApplyChange.AddPartitions add -> {
                 ClusterSnapshot.Topic topic = topics.get(add.name());
                 assertThat(add.count()).isGreaterThan(topic.partitionCount());
