@@ -193,6 +193,14 @@ public final class RecordBatch {
         renewCrc();
     }
 
+    /** Returns a copy whose offsets end at this one. No record of the batch may have a greater offset. */
+    public RecordBatch copyEndingAt(long lastOffset) {
+        RecordBatch copy = new RecordBatch(ByteBuffer.allocate(sizeBytes()).put(0, buffer, 0, sizeBytes()), null);
+        copy.buffer.putInt(BatchHeader.LAST_OFFSET_DELTA_POSITION, Math.toIntExact(lastOffset - baseOffset()));
+        copy.renewCrc();
+        return copy;
+    }
+
     private void renewCrc() {
         buffer.putInt(BatchHeader.CRC_POSITION, crcOfContent());
         header = null;

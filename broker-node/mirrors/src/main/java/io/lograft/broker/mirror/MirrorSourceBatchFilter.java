@@ -101,8 +101,10 @@ public final class MirrorSourceBatchFilter {
         if (header.nextOffset() <= nextOffset) {
             return;
         }
-        hasHoles |=
-                header.baseOffset() > nextOffset || header.recordCount() < header.nextOffset() - header.baseOffset();
+        // A Lograft sends a last offset without a record as a marker without a producer.
+        hasHoles |= header.baseOffset() > nextOffset
+                || header.recordCount() < header.nextOffset() - header.baseOffset()
+                || (header.isControl() && !header.hasProducer());
         if (isVisible) {
             batch.assign(header.baseOffset(), 0);
             if (header.hasProducer() || header.isTransactional() || header.baseSequence() >= 0) {

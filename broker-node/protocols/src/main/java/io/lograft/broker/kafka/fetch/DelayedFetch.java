@@ -48,11 +48,11 @@ import org.apache.kafka.common.protocol.Errors;
  * wait has passed, or a request of another type is waiting behind it. Owned by: the loop passed to the constructor.
  */
 final class DelayedFetch {
-    /**
-     * From this version on, clients tolerate empty batches at the end of a log. The Java client needs them to reach the
-     * end.
-     */
+    /** kafka-python 2.0 fetches with an older version, and fails on a response that has only empty batches. */
     private static final int FIRST_VERSION_WITH_EMPTY_BATCHES = 5;
+
+    /** kafka-python 2.0 and kafka-go fetch with older versions, and hand a marker to the application as a record. */
+    private static final int FIRST_VERSION_WITH_END_MARKER = 11;
 
     private static final int FIRST_VERSION_WITH_LEADER_HINT = 12;
     private static final int FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -122,14 +122,21 @@ final class DelayedFetch {
         this.call = call;
         this.loop = loop;
         this.request = call.request();
-        this.style = call.version() >= FIRST_VERSION_WITH_EMPTY_BATCHES
-                ? FetchStartPosition.Style.REQUEST
-                : FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END;
+        this.style = style(call.version());
         this.loan = environment.reader().buffers().loan();
         this.tenant = Tenant.of(call.caller().identity());
         this.lease = environment.memory().lease(tenant);
         this.release = new Release(loop, loan, lease);
         this.session = call.connection().fetchSession();
+    }
+
+    private static FetchStartPosition.Style style(short version) {
+        if (version >= FIRST_VERSION_WITH_END_MARKER) {
+            return FetchStartPosition.Style.REQUEST_WITH_END_MARKER;
+        }
+        return version >= FIRST_VERSION_WITH_EMPTY_BATCHES
+                ? FetchStartPosition.Style.REQUEST
+                : FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END;
     }
 
     void begin() {

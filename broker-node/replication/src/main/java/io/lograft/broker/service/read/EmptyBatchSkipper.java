@@ -11,9 +11,9 @@ import java.util.List;
  * Keeps reading past empty batches until a fetch response has a record. Compaction and imports leave such batches, and
  * KafkaJS, Sarama and kafka-python get stuck on a response that has nothing else.
  *
- * @param toleratesEmptyEnd true if the client is given the empty batches at the end of a log
+ * @param style decides what the client gets for the empty batches at the end of a log
  */
-record EmptyBatchSkipper(boolean toleratesEmptyEnd) {
+record EmptyBatchSkipper(FetchStartPosition.Style style) {
 
     /** Reads whole batches of one segment, one at least. */
     interface Source {
@@ -29,15 +29,19 @@ record EmptyBatchSkipper(boolean toleratesEmptyEnd) {
             if (!(read instanceof LogReadResult.Batches batches)) {
                 return read;
             }
-            boolean isEnd = batches.nextOffset() >= limit || batches.sizeBytes() == 0;
+            boolean hasBatches = batches.sizeBytes() > 0;
+            boolean isEnd = hasBatches && batches.nextOffset() >= limit;
             Content content = content(batches, offset);
-            if (content != Content.NONE || (isEnd && toleratesEmptyEnd)) {
+            if (content != Content.NONE || (isEnd && style != FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END)) {
                 slices.addAll(batches.slices());
                 bytes += batches.sizeBytes();
             }
             next = batches.nextOffset();
-            if (isEnd || content == Content.RECORDS) {
-                return new LogReadResult.Batches(slices, next, bytes);
+            if (isEnd || !hasBatches || content == Content.RECORDS) {
+                LogReadResult.Batches all = new LogReadResult.Batches(slices, next, bytes);
+                return isEnd && style == FetchStartPosition.Style.REQUEST_WITH_END_MARKER
+                        ? EndMarker.closing(all, offset)
+                        : all;
             }
         }
     }

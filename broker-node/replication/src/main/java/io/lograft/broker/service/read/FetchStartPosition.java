@@ -50,6 +50,8 @@ public record FetchStartPosition(
          */
         REQUEST,
         /** Like {@link #REQUEST}, for a client that does not tolerate empty batches even at the end of a log. */
-        REQUEST_WITHOUT_EMPTY_END
+        REQUEST_WITHOUT_EMPTY_END,
+        /** Like {@link #REQUEST}, for a client that reaches the end of a log only by an {@link EndMarker}. */
+        REQUEST_WITH_END_MARKER
     }
 }

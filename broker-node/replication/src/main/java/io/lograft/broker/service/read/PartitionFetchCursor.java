@@ -172,8 +172,7 @@ public final class PartitionFetchCursor implements AutoCloseable {
         try {
             LogReadResult read = style == FetchStartPosition.Style.STREAM
                     ? readSegment(offset, size, memory)
-                    : new EmptyBatchSkipper(style == FetchStartPosition.Style.REQUEST)
-                            .read(from -> readSegment(from, size, memory), offset, limit());
+                    : new EmptyBatchSkipper(style).read(from -> readSegment(from, size, memory), offset, limit());
             if (isAtFollower && (read instanceof LogReadResult.OutOfRange || !isStillServed(partition.view()))) {
                 // The leader may still have the offset. Also, a new leader may have caused a truncation since the poll.
                 sendToLeader();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.service.read.FetchStartPosition.Style;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
 import java.io.IOException;
@@ -24,24 +25,25 @@ final class EmptyBatchSkipperTest {
 
     @Test
     void anAnswerWithARecordIsLeftAsItIs() throws IOException {
-        assertThat(baseOffsets(true, 0)).containsExactly(0L);
-        assertThat(baseOffsets(true, 21)).containsExactly(20L);
+        assertThat(baseOffsets(Style.REQUEST, 0)).containsExactly(0L);
+        assertThat(baseOffsets(Style.REQUEST, 21)).containsExactly(20L);
     }
 
     @Test
     void emptyBatchesArePassedOver() throws IOException {
-        assertThat(baseOffsets(true, 5)).containsExactly(20L);
+        assertThat(baseOffsets(Style.REQUEST, 5)).containsExactly(20L);
     }
 
     @Test
     void aBatchThatMayHaveNothingLeftComesWithTheNextRecords() throws IOException {
-        assertThat(baseOffsets(true, 2)).containsExactly(0L, 20L);
+        assertThat(baseOffsets(Style.REQUEST, 2)).containsExactly(0L, 20L);
     }
 
     @Test
-    void anEmptyLastBatchIsSentOnlyToClientsThatAcceptIt() throws IOException {
-        assertThat(baseOffsets(true, 22)).containsExactly(22L);
-        assertThat(baseOffsets(false, 22)).isEmpty();
+    void anEmptyEndIsSentInTheFormThatTheClientAccepts() throws IOException {
+        assertThat(baseOffsets(Style.REQUEST_WITH_END_MARKER, 22)).containsExactly(29L);
+        assertThat(baseOffsets(Style.REQUEST, 22)).containsExactly(22L);
+        assertThat(baseOffsets(Style.REQUEST_WITHOUT_EMPTY_END, 22)).isEmpty();
     }
 
     private static ByteBuffer twoRecords(long baseOffset, long lastOffset) {
@@ -49,8 +51,8 @@ final class EmptyBatchSkipperTest {
                 (lastOffset - baseOffset));
     }
 
-    private List<Long> baseOffsets(boolean bearsEmptyEnd, long offset) throws IOException {
-        LogReadResult read = new EmptyBatchSkipper(bearsEmptyEnd).read(this::segmentOf, offset, 30);
+    private List<Long> baseOffsets(Style style, long offset) throws IOException {
+        LogReadResult read = new EmptyBatchSkipper(style).read(this::segmentOf, offset, 30);
         return ((LogReadResult.Batches) read)
                 .slices().stream()
                         .map(batch -> BatchHeader.read(batch, 0).baseOffset())
