@@ -54,10 +54,6 @@ final class BadGroupCases {
 
     private void names() {
         add(
-                "find without a name",
-                ErrorCode.INVALID_GROUP_ID,
-                () -> groups.findCoordinator(FindCoordinatorRequest.getDefaultInstance()));
-        add(
                 "join without a name",
                 ErrorCode.INVALID_GROUP_ID,
                 () -> groups.consumerHeartbeat(heartbeat().setGroupId("").build()));

@@ -45,6 +45,11 @@ public interface Group {
     /** Returns why a member that may otherwise commit may not do so for this partition, or empty if it may. */
     Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupRequest.OffsetCommit offset);
 
+    /** Returns why this member may not fetch the group's offsets. Only members of the consumer protocol name themselves. */
+    default Optional<GroupReply.Refused> refusalToFetchOffsets(GroupRequest.MemberRef member) {
+        return Optional.empty();
+    }
+
     /** Returns false if no member subscribes to this topic. */
     boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics);
 

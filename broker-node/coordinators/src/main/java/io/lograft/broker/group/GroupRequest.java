@@ -183,7 +183,11 @@ public sealed interface GroupRequest {
     }
 
     /** All offsets that the group has committed. Waits briefly for those that are pending in a transaction. */
-    record FetchOffsets(String groupId) implements GroupRequest {}
+    record FetchOffsets(String groupId, MemberRef member) implements GroupRequest {
+        public FetchOffsets(String groupId) {
+            this(groupId, MemberRef.OUTSIDER);
+        }
+    }
 
     /**
      * Fetches a group's committed offsets, for a consumer that must not start from an offset that an open transaction
@@ -192,9 +196,13 @@ public sealed interface GroupRequest {
      * @param partitions the partitions whose offsets the response waits for, and reports as unstable if they remain so;
      *     empty for all
      */
-    record FetchStableOffsets(String groupId, Set<PartitionId> partitions) implements GroupRequest {
+    record FetchStableOffsets(String groupId, Set<PartitionId> partitions, MemberRef member) implements GroupRequest {
         public FetchStableOffsets {
             partitions = Set.copyOf(partitions);
+        }
+
+        public FetchStableOffsets(String groupId, Set<PartitionId> partitions) {
+            this(groupId, partitions, MemberRef.OUTSIDER);
         }
     }
 

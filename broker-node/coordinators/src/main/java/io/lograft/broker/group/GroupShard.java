@@ -127,13 +127,26 @@ public final class GroupShard {
         markers.start(now.nowMs());
     }
 
-    /** Returns an error if the group id is invalid. */
+    /** Returns an error if a group with members or transactions cannot have this id. */
     public static Optional<GroupReply.Refused> checkId(String groupId) {
         return groupId.isEmpty() || groupId.length() > GROUP_ID_LENGTH_MAX
                 ? Optional.of(new GroupReply.Refused(
                         ErrorCode.INVALID_GROUP_ID,
                         "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one " + groupId.length()))
                 : Optional.empty();
+    }
+
+    /**
+     * Returns true for a request about the group without a name, which has offsets but never members. Kafka's consumers
+     * up to 2.1 use it if they have no {@code group.id}.
+     */
+    private static boolean isForUnnamedGroup(GroupRequest request) {
+        return request.groupId().isEmpty()
+                && switch (request) {
+                    case CommitOffsets _, FetchOffsets _, GroupRequest.FetchStableOffsets _, DeleteOffsets _ -> true;
+                    case Describe _, Delete _ -> true;
+                    default -> false;
+                };
     }
 
     /** An estimate of the heap that the groups, their members and their offsets take. */
@@ -162,7 +175,7 @@ public final class GroupShard {
     public void handle(long requestId, GroupRequest request, Clocks now, List<GroupEffect> effects) {
         CallContext context = new CallContext(now, effects);
         Optional<GroupReply.Refused> badId = checkId(request.groupId());
-        if (badId.isPresent()) {
+        if (badId.isPresent() && !isForUnnamedGroup(request)) {
             context.reply(requestId, badId.get());
             return;
         }
@@ -206,8 +219,16 @@ public final class GroupShard {
                                 OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), markers, context)));
             case GroupRequest.EndTransaction marker -> context.reply(requestId, ifUpgraded(() -> end(marker, context)));
             case FetchOffsets fetch ->
-                context.reply(requestId, new GroupReply.Offsets(views.visibleOffsets(fetch.groupId(), topics)));
-            case GroupRequest.FetchStableOffsets fetch -> context.reply(requestId, views.stableOffsets(fetch, topics));
+                context.reply(
+                        requestId,
+                        refusalToFetch(fetch.groupId(), fetch.member())
+                                .orElseGet(
+                                        () -> new GroupReply.Offsets(views.visibleOffsets(fetch.groupId(), topics))));
+            case GroupRequest.FetchStableOffsets fetch ->
+                context.reply(
+                        requestId,
+                        refusalToFetch(fetch.groupId(), fetch.member())
+                                .orElseGet(() -> views.stableOffsets(fetch, topics)));
             case DeleteOffsets deletion -> context.reply(requestId, deletions.deleteOffsets(deletion, context));
             case Describe describe -> context.reply(requestId, describe(describe.groupId(), context));
             case Delete delete -> context.reply(requestId, deletions.delete(delete.groupId(), context));
@@ -218,6 +239,12 @@ public final class GroupShard {
             case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, context);
             case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, context);
         }
+    }
+
+    private Optional<GroupReply> refusalToFetch(String groupId, GroupRequest.MemberRef member) {
+        return Optional.ofNullable(groups.get(groupId))
+                .filter(_ -> !member.isOutsider())
+                .flatMap(group -> group.refusalToFetchOffsets(member));
     }
 
     /** Returns true for the requests by which a member joins or stays. Members from before a restore lose their place. */

@@ -192,7 +192,11 @@ class GroupShardTest {
 
     @Test
     void groupIdsHaveAtMost249Characters() {
-        assertRefused(ask(new FetchOffsets("")), ErrorCode.INVALID_GROUP_ID, "249", "0");
+        assertRefused(
+                ask(new GroupRequest.Leave("", GroupRequest.MemberRef.OUTSIDER)),
+                ErrorCode.INVALID_GROUP_ID,
+                "249",
+                "0");
         assertRefused(ask(new Describe("x".repeat(250))), ErrorCode.INVALID_GROUP_ID, "249", "250");
         assertThat(ask(new FetchOffsets("x".repeat(249)))).isInstanceOf(GroupReply.Offsets.class);
     }

@@ -78,6 +78,10 @@ public final class MetricsHistoryRecorder {
     public void recordLags(long wallMs, List<GroupLagCalculator.TopicLag> sampled) {
         Map<MetricsTimeSeries.Key, Double> values = new HashMap<>();
         for (GroupLagCalculator.TopicLag lag : sampled) {
+            if (lag.group().isEmpty()) {
+                // A series without a group belongs to its topic, and is shown to all who may see that.
+                continue;
+            }
             values.put(
                     new MetricsTimeSeries.Key(Measure.LAG_RECORDS, lag.topic(), lag.group()), (double) lag.records());
             values.put(new MetricsTimeSeries.Key(Measure.LAG_SECONDS, lag.topic(), lag.group()), lag.ageMs() / 1_000.0);

@@ -127,6 +127,12 @@ public final class ConsumerGroup implements Group {
                         "member '" + member.id() + "' has not given up a deleted or replaced topic yet"));
     }
 
+    /** A member whose heartbeat has just raised its epoch may fetch with the one before, as it may commit with it. */
+    @Override
+    public Optional<Refused> refusalToFetchOffsets(GroupRequest.MemberRef member) {
+        return refusalOfMember(member);
+    }
+
     private Optional<Refused> refusalOfMember(GroupRequest.MemberRef ref) {
         Optional<ConsumerGroupMember> meant = membership
                 .members()

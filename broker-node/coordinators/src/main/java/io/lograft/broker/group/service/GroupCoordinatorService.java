@@ -35,10 +35,6 @@ public final class GroupCoordinatorService {
 
     /** Finds the coordinator of a group, which need not exist yet. Never completes exceptionally. */
     public CompletableFuture<LeaderLookupResult> find(String groupId) {
-        if (groupId.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    new LeaderLookupResult.Missing(ErrorCode.INVALID_GROUP_ID, "the request names no group"));
-        }
         return topic.find(groupId);
     }
 

@@ -63,7 +63,7 @@ public final class ClassicMembershipHandlers {
                 new GroupMemberIdentity(
                         isPending ? "" : request.memberId(),
                         KafkaProtocolConstants.orEmpty(request.groupInstanceId()),
-                        call.clientId(),
+                        GroupMemberIdentity.shortened(call.clientId()),
                         call.connection().clientHost()),
                 new GroupMemberTimeouts(request.sessionTimeoutMs(), rebalanceMs),
                 request.protocolType(),

@@ -113,6 +113,7 @@ public final class GroupOffsetHandlers {
                 .map(group -> queryCoordinator(
                                 call,
                                 group.groupId(),
+                                member(group),
                                 group.topics() == null
                                         ? null
                                         : group.topics().stream()
@@ -123,16 +124,24 @@ public final class GroupOffsetHandlers {
         call.respondWith(KafkaRequestContext.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
     }
 
+    /** A consumer that has not joined yet, or has left, names its id without an epoch. It asks as no member. */
+    private static MemberRef member(OffsetFetchRequestGroup group) {
+        return group.memberEpoch() <= GroupRequest.ConsumerHeartbeat.JOINING
+                ? MemberRef.OUTSIDER
+                : new MemberRef(KafkaProtocolConstants.orEmpty(group.memberId()), "", group.memberEpoch());
+    }
+
     /** Fetches a group's offsets from the coordinator. Null partitions mean all. */
     private CompletableFuture<GroupReply> queryCoordinator(
-            KafkaRequestContext call, String groupId, Stream<PartitionId> partitions) {
+            KafkaRequestContext call, String groupId, MemberRef member, Stream<PartitionId> partitions) {
         if (call.<OffsetFetchRequestData>request().requireStable()) {
             Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
             if (partitions == null || !named.isEmpty()) {
-                return groups.fetchStableOffsets(new GroupRequest.FetchStableOffsets(groupId, named), call.finished());
+                return groups.fetchStableOffsets(
+                        new GroupRequest.FetchStableOffsets(groupId, named, member), call.finished());
             }
         }
-        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId), call.finished());
+        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId, member), call.finished());
     }
 
     private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
@@ -190,37 +199,38 @@ public final class GroupOffsetHandlers {
                 ? null
                 : request.topics().stream()
                         .flatMap(topic -> partitions(topic.name(), Uuid.ZERO_UUID, topic.partitionIndexes()));
-        call.respondWith(queryCoordinator(call, request.groupId(), named).thenApply(reply -> {
-            OffsetFetchResponseData response = new OffsetFetchResponseData();
-            SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
-            short code = KafkaErrors.code(call.api(), reply);
-            response.setErrorCode(code);
-            if (request.topics() == null) {
-                byTopic(offsets)
-                        .forEach((topic, partitions) -> response.topics()
-                                .add(new OffsetFetchResponseTopic()
-                                        .setName(topic.name())
-                                        .setPartitions(partitions.keySet().stream()
-                                                .map(partition ->
-                                                        singleGroupResult(partition, partitions.get(partition), code))
-                                                .toList())));
-            } else {
-                request.topics()
-                        .forEach(topic -> response.topics()
-                                .add(new OffsetFetchResponseTopic()
-                                        .setName(topic.name())
-                                        .setPartitions(topic.partitionIndexes().stream()
-                                                .map(partition -> singleGroupResult(
-                                                        partition,
-                                                        offset(
-                                                                offsets,
-                                                                cluster.topic(topic.name(), Uuid.ZERO_UUID),
-                                                                partition),
-                                                        code))
-                                                .toList())));
-            }
-            return response;
-        }));
+        call.respondWith(queryCoordinator(call, request.groupId(), MemberRef.OUTSIDER, named)
+                .thenApply(reply -> {
+                    OffsetFetchResponseData response = new OffsetFetchResponseData();
+                    SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
+                    short code = KafkaErrors.code(call.api(), reply);
+                    response.setErrorCode(code);
+                    if (request.topics() == null) {
+                        byTopic(offsets)
+                                .forEach((topic, partitions) -> response.topics()
+                                        .add(new OffsetFetchResponseTopic()
+                                                .setName(topic.name())
+                                                .setPartitions(partitions.keySet().stream()
+                                                        .map(partition -> singleGroupResult(
+                                                                partition, partitions.get(partition), code))
+                                                        .toList())));
+                    } else {
+                        request.topics()
+                                .forEach(topic -> response.topics()
+                                        .add(new OffsetFetchResponseTopic()
+                                                .setName(topic.name())
+                                                .setPartitions(topic.partitionIndexes().stream()
+                                                        .map(partition -> singleGroupResult(
+                                                                partition,
+                                                                offset(
+                                                                        offsets,
+                                                                        cluster.topic(topic.name(), Uuid.ZERO_UUID),
+                                                                        partition),
+                                                                code))
+                                                        .toList())));
+                    }
+                    return response;
+                }));
     }
 
     private static OffsetFetchResponsePartition singleGroupResult(int partition, ShownOffset offset, short code) {

@@ -48,7 +48,7 @@ public final class KafkaConsumerHeartbeatHandler implements KafkaRequestHandler 
     @Override
     public void handle(KafkaRequestContext call) {
         ConsumerGroupHeartbeatRequestData request = call.request();
-        if (request.memberId().isEmpty()) {
+        if (call.version() == 0 && request.memberId().isEmpty()) {
             // The first version lets the coordinator make the id.
             request.setMemberId(UUID.randomUUID().toString());
         }
@@ -62,7 +62,7 @@ public final class KafkaConsumerHeartbeatHandler implements KafkaRequestHandler 
                 new GroupMemberIdentity(
                         request.memberId(),
                         KafkaProtocolConstants.orEmpty(request.instanceId()),
-                        call.clientId(),
+                        GroupMemberIdentity.shortened(call.clientId()),
                         call.connection().clientHost()),
                 request.memberEpoch(),
                 new GroupMemberTimeouts(sessionMs(request.groupId()), Math.max(0, request.rebalanceTimeoutMs())),
@@ -90,15 +90,14 @@ public final class KafkaConsumerHeartbeatHandler implements KafkaRequestHandler 
         return parts;
     }
 
-    private static Set<PartitionId> owned(ConsumerGroupHeartbeatRequestData request) {
+    private Set<PartitionId> owned(ConsumerGroupHeartbeatRequestData request) {
         if (request.topicPartitions() == null) {
             return Set.of();
         }
         Set<PartitionId> owned = new HashSet<>();
         request.topicPartitions()
                 .forEach(topic -> topic.partitions()
-                        .forEach(partition ->
-                                owned.add(new PartitionId(KafkaMetadataView.topicId(topic.topicId()), partition))));
+                        .forEach(partition -> owned.add(cluster.partition("", topic.topicId(), partition))));
         return owned;
     }
 

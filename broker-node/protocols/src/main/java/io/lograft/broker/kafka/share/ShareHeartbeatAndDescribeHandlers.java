@@ -38,7 +38,10 @@ public final class ShareHeartbeatAndDescribeHandlers {
     public void heartbeat(KafkaRequestContext call) {
         ShareGroupHeartbeatRequestData request = call.request();
         GroupMemberIdentity member = new GroupMemberIdentity(
-                request.memberId(), "", call.clientId(), call.connection().clientHost());
+                request.memberId(),
+                "",
+                GroupMemberIdentity.shortened(call.clientId()),
+                call.connection().clientHost());
         call.respondWith(groups.heartbeat(
                         request.groupId(),
                         member,

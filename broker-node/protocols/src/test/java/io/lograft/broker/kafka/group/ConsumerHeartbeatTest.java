@@ -14,6 +14,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +120,38 @@ final class ConsumerHeartbeatTest {
         assertThat(commit("one", epoch, 5)).isEqualTo(Errors.NONE);
         assertThat(commit("one", epoch - 1, 5)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
         assertThat(commit("one", epoch + 1, 5)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+    }
+
+    @Test
+    void offsetsAreFetchedByMembersAndByThoseWhoNameNoEpoch() {
+        int epoch = ask(joining().setSubscribedTopicNames(List.of("other"))).memberEpoch();
+
+        assertThat(fetch("readers", "one", epoch)).isEqualTo(Errors.NONE);
+        assertThat(fetch("readers", null, -1)).isEqualTo(Errors.NONE);
+        assertThat(fetch("readers", "stranger", epoch)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(fetch("readers", "one", epoch + 5)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+    }
+
+    @Test
+    void theGroupWithoutANameHasOffsetsButNoMembers() {
+        assertThat(fetch("", null, -1)).isEqualTo(Errors.NONE);
+        assertThat(error(joining().setGroupId(""))).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    @Test
+    void aMemberMustMakeItsOwnId() {
+        assertThat(error(joining().setMemberId(""))).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    private Errors fetch(String group, String memberId, int epoch) {
+        OffsetFetchRequestData request = new OffsetFetchRequestData()
+                .setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup()
+                        .setGroupId(group)
+                        .setMemberId(memberId)
+                        .setMemberEpoch(epoch)
+                        .setTopics(null)));
+        OffsetFetchResponseData answer = broker.exchange(broker.connect(), 9, request);
+        return Errors.forCode(answer.groups().getFirst().errorCode());
     }
 
     @Test

@@ -110,7 +110,7 @@ final class ShareGroupRequestsTest {
                 .extracting(partition -> Errors.forCode(partition.errorCode()))
                 .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(withMember.errorCode()).isEqualTo(Errors.NON_EMPTY_GROUP.code());
-        assertThat(queues.calls).containsExactly("Reset[unfinished=5, dropsRedrives=false] 1");
+        assertThat(queues.calls).containsExactly("Reset[unfinished=5, cause=OPERATOR] 1");
     }
 
     @Test
