@@ -142,7 +142,7 @@ abstract class RevocationCases {
     }
 
     @Test
-    void aPatternMatchesWhatItsUserMayRead() throws Exception {
+    void aPatternMatchesWhatItsUserMaySee() throws Exception {
         cluster.userWithTopic("pattern");
         cluster.operator.runs("topic create pattern-later");
         write("pattern-later", "later");

@@ -396,7 +396,7 @@ public final class BrokerNode implements AutoCloseable {
                 member.session()::image,
                 config.groups().settings(),
                 GroupFactory::create,
-                security::mayRead,
+                security::maySee,
                 config.groups().budget());
         member.registry().watch(created);
         member.session().addListener(created::imageChanged);

@@ -14,7 +14,7 @@ public interface GroupCoordinatorTopicView {
     List<String> names();
 
     /** Returns true if this reader's subscription patterns are allowed to match the topic. */
-    default boolean isReadable(String reader, String topic) {
+    default boolean isVisible(String reader, String topic) {
         return true;
     }
 

@@ -161,7 +161,7 @@ public record Caller(
 
     /**
      * The identity that a group keeps beside a member's pattern, so that it matches only the topics that the member may
-     * read. Each heartbeat replaces it, so it follows the member's token.
+     * describe. Each heartbeat replaces it, so it follows the member's token.
      */
     public String patternReader() {
         return isSubjectToAcls() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion())

@@ -301,9 +301,12 @@ public final class SecurityWiring implements AutoCloseable {
                                 config.brokerId().toString());
     }
 
-    /** Returns true if the principal may read the topic. Used for the pattern subscriptions of groups. */
-    public boolean mayRead(String reader, String topic) {
-        return authorizer.may(CallerIdentity.parse(reader), Operation.READ, Resource.topic(topic));
+    /**
+     * Returns true if a member's pattern may match the topic. Its user need not be allowed to read it, so that a missing
+     * right fails the fetch instead of going unnoticed.
+     */
+    public boolean maySee(String reader, String topic) {
+        return authorizer.may(CallerIdentity.parse(reader), Operation.DESCRIBE, Resource.topic(topic));
     }
 
     /** Returns true if a queue may copy records of the source for the principal who chose its dead-letter topic. */

@@ -31,7 +31,7 @@ record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<
             String pattern = member.subscription().pattern();
             if (!pattern.isEmpty()) {
                 matches.computeIfAbsent(pattern, any -> TopicPattern.matches(pattern, catalog)).stream()
-                        .filter(name -> catalog.isReadable(member.subscription().reader(), name))
+                        .filter(name -> catalog.isVisible(member.subscription().reader(), name))
                         .forEach(name -> subscribed.add(name, catalog, topics));
             }
             subscribed.topics.put(member.identity().memberId(), topics);

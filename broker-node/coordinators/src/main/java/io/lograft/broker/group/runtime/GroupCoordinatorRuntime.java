@@ -35,14 +35,14 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     private final Supplier<ClusterImage> image;
     private final GroupCoordinatorSettings settings;
     private final GroupShard.GroupFactory factory;
-    private final BiPredicate<String, String> mayRead;
+    private final BiPredicate<String, String> maySee;
     private volatile TransactionOutcomeResolver resolver = TransactionOutcomeResolver.NONE;
 
     /**
      * Creates the runtime on these loops; {@code image} supplies this broker's latest metadata.
      *
      * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
-     * @param mayRead tests whether a principal's pattern subscription may match a topic
+     * @param maySee tests whether a principal's pattern subscription may match a topic
      */
     public GroupCoordinatorRuntime(
             EventLoopGroup loops,
@@ -50,12 +50,12 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
             Supplier<ClusterImage> image,
             GroupCoordinatorSettings settings,
             GroupShard.GroupFactory factory,
-            BiPredicate<String, String> mayRead,
+            BiPredicate<String, String> maySee,
             GroupCoordinatorMemoryBudget budget) {
         this.image = image;
         this.settings = settings;
         this.factory = factory;
-        this.mayRead = mayRead;
+        this.maySee = maySee;
         this.runtime = new CoordinatorRuntime<>(
                 GroupShardAdapter.KIND,
                 (partition, inbox) -> new GroupShardAdapter(newShard(), inbox, this::resolve, budget),
@@ -68,7 +68,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         return new GroupShard(
                 settings,
                 factory,
-                new GroupCoordinatorTopicSnapshot(image.get(), image, mayRead),
+                new GroupCoordinatorTopicSnapshot(image.get(), image, maySee),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
     }
 
@@ -98,7 +98,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
-            GroupCoordinatorTopicView catalog = new GroupCoordinatorTopicSnapshot(now, image, mayRead);
+            GroupCoordinatorTopicView catalog = new GroupCoordinatorTopicSnapshot(now, image, maySee);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
             if (before.topics().stream()
                     .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {

@@ -26,13 +26,13 @@ import java.util.function.Supplier;
 final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     private final ClusterImage image;
     private final Supplier<ClusterImage> newest;
-    private final BiPredicate<String, String> mayRead;
+    private final BiPredicate<String, String> maySee;
     private volatile List<String> names;
 
     GroupCoordinatorTopicSnapshot(
-            ClusterImage image, Supplier<ClusterImage> newest, BiPredicate<String, String> mayRead) {
+            ClusterImage image, Supplier<ClusterImage> newest, BiPredicate<String, String> maySee) {
         this.newest = newest;
-        this.mayRead = mayRead;
+        this.maySee = maySee;
         this.image = image;
     }
 
@@ -140,8 +140,8 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     }
 
     @Override
-    public boolean isReadable(String reader, String topic) {
-        return reader.isEmpty() || mayRead.test(reader, topic);
+    public boolean isVisible(String reader, String topic) {
+        return reader.isEmpty() || maySee.test(reader, topic);
     }
 
     @Override
