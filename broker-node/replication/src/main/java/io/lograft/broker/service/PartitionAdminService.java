@@ -166,8 +166,7 @@ public final class PartitionAdminService {
 
     private static PartitionTarget target(TopicImage topic, Target target) {
         return new PartitionTarget(
-                new PartitionId(topic.id(), target.partition()),
-                target.replicas().stream().map(BrokerId::new).toList());
+                new PartitionId(topic.id(), target.partition()), new RequestedReplicas(target.replicas()).ids());
     }
 
     /** Removes the registration of a broker that is gone, and has neither replicas nor a vote. */
@@ -214,12 +213,9 @@ public final class PartitionAdminService {
             if (!seen.add(new TopicPartition(target.topic(), target.partition()))) {
                 return Optional.of("partition " + name + " is named twice");
             }
-            if (target.replicas().size() > TopicNameAndConfigValidator.REPLICAS_MAX) {
-                return Optional.of(name + " with " + target.replicas().size() + " replicas, at most "
-                        + TopicNameAndConfigValidator.REPLICAS_MAX + " are allowed");
-            }
-            if (target.replicas().stream().anyMatch(id -> id < 0)) {
-                return Optional.of(name + ": a broker id must not be negative, in " + target.replicas());
+            Optional<String> ofReplicas = new RequestedReplicas(target.replicas()).fault();
+            if (ofReplicas.isPresent()) {
+                return ofReplicas.map(fault -> name + ": " + fault);
             }
         }
         return Optional.empty();

@@ -178,20 +178,16 @@ public final class TopicAdminService {
     private static CompletableFuture<MetadataCommandReply> placed(
             List<List<Integer>> replicas,
             Function<List<List<BrokerId>>, CompletableFuture<MetadataCommandReply>> change) {
-        boolean isSensible = replicas.size() <= TopicNameAndConfigValidator.PARTITIONS_MAX
-                && replicas.stream()
-                        .allMatch(brokers -> brokers.size() <= TopicNameAndConfigValidator.REPLICAS_MAX
-                                && brokers.stream().allMatch(id -> id >= 0));
-        return isSensible
-                ? change.apply(replicas.stream()
-                        .map(brokers -> brokers.stream().map(BrokerId::new).toList())
-                        .toList())
-                : CompletableFuture.completedFuture(MetadataCommandReply.refused(
-                        ErrorCode.INVALID_REQUEST,
-                        "replicas of at most " + TopicNameAndConfigValidator.PARTITIONS_MAX
-                                + " partitions, each at up to "
-                                + TopicNameAndConfigValidator.REPLICAS_MAX
-                                + " brokers with ids that are not negative, can be asked for"));
+        List<RequestedReplicas> requested =
+                replicas.stream().map(RequestedReplicas::new).toList();
+        Optional<String> fault = requested.size() > TopicNameAndConfigValidator.PARTITIONS_MAX
+                ? Optional.of("replicas of " + requested.size() + " partitions, at most "
+                        + TopicNameAndConfigValidator.PARTITIONS_MAX + " are allowed")
+                : requested.stream().flatMap(each -> each.fault().stream()).findFirst();
+        return fault.isPresent()
+                ? CompletableFuture.completedFuture(
+                        MetadataCommandReply.refused(ErrorCode.INVALID_REQUEST, fault.get()))
+                : change.apply(requested.stream().map(RequestedReplicas::ids).toList());
     }
 
     /** Deletes a topic. If an id is given, a topic with that name but another id is kept. */

@@ -4,6 +4,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.RequestedReplicas;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PartitionElectionKind;
@@ -13,7 +14,6 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
@@ -81,9 +80,14 @@ public final class PartitionAdminHandlers {
         PartitionAdminService together = changes.in(batch);
         wanted.forEach((topic, numbers) -> {
             // An empty partition list means all partitions in the SDK's API, but none in Kafka's.
+            List<Integer> possible =
+                    numbers.stream().filter(number -> number >= 0).distinct().toList();
+            CompletableFuture<PartitionAdminService.Outcome> outcome = isForAll || !possible.isEmpty()
+                    ? together.elect(topic, possible, election)
+                    : CompletableFuture.completedFuture(
+                            new PartitionAdminService.Outcome(MetadataCommandReply.OK, Map.of()));
             if (isForAll || !numbers.isEmpty()) {
-                results.add(together.elect(topic, numbers, election)
-                        .thenApply(outcome -> elected(topic, numbers, outcome, isForAll)));
+                results.add(outcome.thenApply(done -> elected(topic, numbers, done, election, isForAll)));
             }
         });
         batch.send();
@@ -96,67 +100,85 @@ public final class PartitionAdminHandlers {
      * about all partitions.
      */
     private static ReplicaElectionResult elected(
-            String topic, List<Integer> numbers, PartitionAdminService.Outcome outcome, boolean onlyChanged) {
+            String topic,
+            List<Integer> numbers,
+            PartitionAdminService.Outcome outcome,
+            PartitionElectionKind election,
+            boolean onlyChanged) {
+        Map<Integer, MetadataCommandReply> replies = new LinkedHashMap<>();
+        numbers.forEach(number -> replies.put(number, number < 0 ? noSuchPartition(number) : outcome.whole()));
+        outcome.partitions().forEach((partition, reply) -> replies.put(partition.partition(), reply));
+        replies.values().removeIf(reply -> onlyChanged && reply.error() == ErrorCode.ELECTION_NOT_NEEDED);
         ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic);
-        if (!outcome.whole().isOk()) {
-            numbers.forEach(number -> result.partitionResult().add(elected(number, outcome.whole())));
-        }
-        outcome.partitions().forEach((partition, reply) -> {
-            if (!onlyChanged || reply.error() != ErrorCode.ELECTION_NOT_NEEDED) {
-                result.partitionResult().add(elected(partition.partition(), reply));
-            }
-        });
+        replies.forEach((number, reply) -> result.partitionResult().add(elected(number, reply, election)));
         return result;
     }
 
-    private static PartitionResult elected(int partition, MetadataCommandReply reply) {
+    private static PartitionResult elected(int partition, MetadataCommandReply reply, PartitionElectionKind election) {
+        boolean lacksPreferred =
+                election == PartitionElectionKind.PREFERRED && reply.error() == ErrorCode.NO_ELIGIBLE_LEADER;
         return new PartitionResult()
                 .setPartitionId(partition)
-                .setErrorCode(KafkaErrors.code(ApiKeys.ELECT_LEADERS, reply.error()))
+                .setErrorCode(
+                        lacksPreferred
+                                ? Errors.PREFERRED_LEADER_NOT_AVAILABLE.code()
+                                : KafkaErrors.code(ApiKeys.ELECT_LEADERS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
+    }
+
+    private static MetadataCommandReply noSuchPartition(int number) {
+        return MetadataCommandReply.refused(ErrorCode.UNKNOWN_PARTITION, "there is no partition " + number);
     }
 
     // ---- replicas
 
     public void reassign(KafkaRequestContext call) {
         AlterPartitionReassignmentsRequestData request = call.request();
-        Map<TopicPartition, MetadataCommandReply> refused = new LinkedHashMap<>();
+        Map<Item, ReassignablePartition> requested = new LinkedHashMap<>();
+        // As in Kafka, the last entry for a partition counts.
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition ->
+                                requested.put(new Item(topic.name(), partition.partitionIndex()), partition)));
+        Map<Item, MetadataCommandReply> refused = new LinkedHashMap<>();
         List<PartitionAdminService.Target> targets = new ArrayList<>();
-        for (ReassignableTopic topic : request.topics()) {
-            for (ReassignablePartition partition : topic.partitions()) {
-                Optional<MetadataCommandReply> refusal =
-                        refusal(topic.name(), partition, request.allowReplicationFactorChange());
-                if (refusal.isPresent()) {
-                    refused.put(new TopicPartition(topic.name(), partition.partitionIndex()), refusal.get());
-                } else {
-                    targets.add(new PartitionAdminService.Target(
-                            topic.name(),
-                            partition.partitionIndex(),
-                            partition.replicas() == null ? List.of() : partition.replicas()));
-                }
-            }
-        }
+        requested.forEach((item, partition) -> refusal(item.topic(), partition, request.allowReplicationFactorChange())
+                .ifPresentOrElse(
+                        refusal -> refused.put(item, refusal),
+                        () -> targets.add(new PartitionAdminService.Target(
+                                item.topic(),
+                                item.partition(),
+                                partition.replicas() == null ? List.of() : partition.replicas()))));
         List<CompletableFuture<PartitionAdminService.Outcome>> outcomes = new ArrayList<>();
-        outcomes.add(
-                CompletableFuture.completedFuture(new PartitionAdminService.Outcome(MetadataCommandReply.OK, refused)));
         for (int from = 0; from < targets.size(); from += PartitionAdminService.TARGETS_MAX) {
             int to = Math.min(from + PartitionAdminService.TARGETS_MAX, targets.size());
             outcomes.add(changes.reassign(
                     targets.subList(from, to), DynamicSettings.joiningBytesPerSecond(cluster.image()), false));
         }
-        call.respondWith(KafkaRequestContext.all(outcomes, PartitionAdminHandlers::reassigned));
+        call.respondWith(KafkaRequestContext.all(outcomes, all -> reassigned(refused, all)));
     }
 
+    /** A partition as a request names it, perhaps with a negative number. */
+    private record Item(String topic, int partition) {}
+
     /**
-     * Rejects, like Kafka, an empty replica list or a forbidden change of the replication factor. The SDK's API accepts
-     * both, and there an empty list cancels a move.
+     * Refuses one partition where the service would refuse the whole request. Also refuses, like Kafka, an empty replica
+     * list or a forbidden change of the replication factor. The SDK's API accepts both, and there an empty list cancels
+     * a move.
      */
     private Optional<MetadataCommandReply> refusal(
             String topic, ReassignablePartition requested, boolean mayChangeCount) {
         List<Integer> replicas = requested.replicas();
         int number = requested.partitionIndex();
-        if (replicas == null || number < 0) {
+        if (number < 0) {
+            return Optional.of(noSuchPartition(number));
+        }
+        if (replicas == null) {
             return Optional.empty();
+        }
+        Optional<String> fault = new RequestedReplicas(replicas).fault();
+        if (fault.isPresent()) {
+            return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_REQUEST, fault.get()));
         }
         if (replicas.isEmpty()) {
             return Optional.of(MetadataCommandReply.refused(
@@ -172,9 +194,10 @@ public final class PartitionAdminHandlers {
                         "the partition has " + count + " replicas, and the request does not allow changing that"));
     }
 
-    private static AlterPartitionReassignmentsResponseData reassigned(List<PartitionAdminService.Outcome> outcomes) {
+    private static AlterPartitionReassignmentsResponseData reassigned(
+            Map<Item, MetadataCommandReply> refused, List<PartitionAdminService.Outcome> outcomes) {
         AlterPartitionReassignmentsResponseData response = new AlterPartitionReassignmentsResponseData();
-        Map<String, ReassignableTopicResponse> topics = new TreeMap<>();
+        Map<Item, MetadataCommandReply> replies = new LinkedHashMap<>(refused);
         for (PartitionAdminService.Outcome outcome : outcomes) {
             if (!outcome.whole().isOk()) {
                 response.setErrorCode(KafkaErrors.code(
@@ -183,14 +206,17 @@ public final class PartitionAdminHandlers {
                         .setErrorMessage(outcome.whole().message());
             }
             outcome.partitions()
-                    .forEach((partition, reply) -> topics.computeIfAbsent(
-                                    partition.topic(), name -> new ReassignableTopicResponse().setName(name))
-                            .partitions()
-                            .add(new ReassignablePartitionResponse()
-                                    .setPartitionIndex(partition.partition())
-                                    .setErrorCode(TopicHandlers.placementCode(reply))
-                                    .setErrorMessage(reply.isOk() ? null : reply.message())));
+                    .forEach((partition, reply) ->
+                            replies.put(new Item(partition.topic(), partition.partition()), reply));
         }
+        Map<String, ReassignableTopicResponse> topics = new TreeMap<>();
+        replies.forEach((item, reply) -> topics.computeIfAbsent(
+                        item.topic(), name -> new ReassignableTopicResponse().setName(name))
+                .partitions()
+                .add(new ReassignablePartitionResponse()
+                        .setPartitionIndex(item.partition())
+                        .setErrorCode(TopicHandlers.placementCode(reply))
+                        .setErrorMessage(reply.isOk() ? null : reply.message())));
         return response.setResponses(List.copyOf(topics.values()));
     }
 

@@ -75,8 +75,8 @@ final class PartitionAdminHandlersTest {
                         Errors.INVALID_REPLICATION_FACTOR,
                         Errors.NONE,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(reassign(true, to(-1, SELF)).errorMessage())
-                .isEqualTo("orders--1: a partition must not be negative");
+        assertThat(codes(reassign(true, to(-1, SELF), to(0, -1), to(1, -1), to(1, SELF, OTHER))))
+                .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.INVALID_REPLICA_ASSIGNMENT, Errors.NONE);
     }
 
     @Test
