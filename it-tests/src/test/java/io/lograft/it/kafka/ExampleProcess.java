@@ -20,6 +20,10 @@ record ExampleProcess(Process process, Path output, Path errorOutput) implements
     static ExampleProcess start(ExampleClient client, int count, String kafkaAddress, Path files) throws IOException {
         List<String> command = new ArrayList<>(client.command());
         command.addAll(List.of(kafkaAddress, client.name(), Integer.toString(count), client.name() + "-readers"));
+        return start(command, files);
+    }
+
+    static ExampleProcess start(List<String> command, Path files) throws IOException {
         Path output = Path.of(files + ".out");
         Path errorOutput = Path.of(files + ".err");
         Process process = new ProcessBuilder(command)
