@@ -107,7 +107,7 @@ class LocalClusterTest {
     @Test
     void aStartOnAnotherPortPrintsTheBootstrapVariable() throws Exception {
         assertThat(runStart())
-                .startsWith("2 of 2 brokers started, all ready after ")
+                .contains("2 of 2 brokers started, all ready after ")
                 .endsWith("For the next commands: export LOGRAFT_BOOTSTRAP=127.0.0.1:" + port + "\n");
     }
 

@@ -122,8 +122,8 @@ class MigrationGuideTest {
         String rest = followUpTo("nothing");
 
         assertThat(rest)
-                .contains("have moved here already, and continue where they are: billing, mailer")
-                .doesNotContain("problem", "NOT");
+                .contains("have committed here, and continue where they are: billing, mailer")
+                .doesNotContain("problem", "NOT ");
         assertThatThrownBy(() -> write(inKafka("shop"), "forgotten")).hasMessageContaining("authorized");
         write(inLograft("shop"), "third");
         assertThat(read(inLograft("billing"))).containsExactly("third");
@@ -165,7 +165,6 @@ class MigrationGuideTest {
                 .as(check.out())
                 .anyMatch(cure -> cure.contains("__heartbeat"))
                 .anyMatch(cure -> cure.contains("log.retention.ms"));
-        System.out.println(check.out());
         cures.forEach(cure -> admin.runs(cure));
         awaitRound();
     }
@@ -182,7 +181,6 @@ class MigrationGuideTest {
             }
             awaitRound();
         }
-        System.out.println(printed);
         return printed.toString();
     }
 

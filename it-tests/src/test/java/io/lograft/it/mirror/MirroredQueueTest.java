@@ -57,7 +57,7 @@ class MirroredQueueTest {
         west.sees("queue describe mail", "jobs +0 +2 +3 ");
         assertThat(work(west, "mail", "cat; echo").lines()).containsExactly("open");
         assertThat(west.runs("mirror promote old"))
-                .contains("have moved here already, and continue where they are: audit, mail")
+                .contains("have committed here, and continue where they are: audit, mail")
                 .doesNotContain("problem");
         assertThat(west.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
         assertThat(work(west, "mail", "cat; echo").lines()).containsExactly("bad");

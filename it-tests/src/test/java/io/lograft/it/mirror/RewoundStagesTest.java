@@ -147,7 +147,7 @@ class RewoundStagesTest {
                         "{\"group\":\"nightly\",\"queue\":false,\"topic\":\"orders\",\"partition\":0,\"offset\":100}");
         assertThat(lograft(eastBroker, "mirror promote back").orFail())
                 .contains("continue at the source's offsets: mail, nightly, slow, streams")
-                .contains("that are not the source's: unseen");
+                .contains("have committed here, and continue where they are: unseen");
 
         assertThat(records(eastBroker.kafkaBootstrap(), "results")).hasSize(10);
         assertThat(records(eastBroker.kafkaBootstrap(), "shuffle")).hasSize(96);

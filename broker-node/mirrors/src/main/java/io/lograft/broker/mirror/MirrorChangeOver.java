@@ -164,8 +164,9 @@ public final class MirrorChangeOver {
     }
 
     private void checkAllMirrored(ChangeOverActions.SyncedTopics synced) {
-        List<String> deleted =
-                synced.deleted().stream().filter(topics::containsKey).toList();
+        List<String> deleted = synced.deleted().stream()
+                .filter(name -> topics.containsKey(name))
+                .toList();
         if (!deleted.isEmpty()) {
             throw request.refusal(
                     "the source no longer has or shows these topics: " + Amount.some(deleted) + ". For each, "
@@ -183,8 +184,9 @@ public final class MirrorChangeOver {
         notes.addAll(synced.notes());
         synced.skipped().forEach((name, reason) -> {
             if (!topics.containsKey(name)) {
+                // The reason ends with a cure that needs the mirror.
                 notes.add("topic " + name + " was NOT promoted, and the source may have records of it that are missing"
-                        + " here. It is not mirrored: " + reason);
+                        + " here" + (request.endsMirror() ? "" : ". It is not mirrored: " + reason));
             }
         });
     }

@@ -150,7 +150,7 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
                 .toList();
         return Stream.of(
                         noteOn(copiedGroups, "these groups continue at the source's offsets"),
-                        noteOn(moved, "these groups have moved here already, and continue where they are"),
+                        noteOn(moved, "these groups have committed here, and continue where they are"),
                         noteOn(outdated, "these groups continue at offsets that are not the source's"))
                 .flatMap(Optional::stream)
                 .toList();

@@ -50,7 +50,7 @@ public record MirroredAcls(List<AccessRule> rules, List<String> notes) {
         }
         List<String> users = principals(rules, Names.USER);
         if (!users.isEmpty()) {
-            notes.add("--acls copies no passwords. These users need a password or a certificate here: "
+            notes.add("--acls copies no passwords. To connect here, these users need a password or a certificate: "
                     + String.join(", ", users));
         }
         List<String> roles = principals(rules, Names.ROLE);

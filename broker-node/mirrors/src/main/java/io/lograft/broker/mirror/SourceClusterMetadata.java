@@ -49,8 +49,9 @@ public record SourceClusterMetadata(
 
     /** What an operator can do about a mirrored topic that the source {@link #lacks}. */
     public static String cureOfDeletion(String mirror, String topic) {
-        return "delete the copy with \"lograft topic delete " + topic + "\", or keep it with \"lograft mirror failover "
-                + mirror + " --topic=" + topic + "\"";
+        return "if the source still has it, allow the mirror's user to read it there. Otherwise delete the copy with"
+                + " \"lograft topic delete " + topic + "\", or keep it with \"lograft mirror failover " + mirror
+                + " --topic=" + topic + "\"";
     }
 
     /** Why {@link #leader} is empty. */

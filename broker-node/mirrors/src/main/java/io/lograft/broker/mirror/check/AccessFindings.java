@@ -10,7 +10,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.mirror.MirroredAcls;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MirrorProgress;
@@ -35,10 +35,10 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     static final long LOST_WRITE_MS = 3_600_000;
 
     /** Returns the findings for a cluster that lets everybody do everything. */
-    public static Stream<Finding> ofOpenCluster(SourceAccess source) {
+    public static Stream<ChangeOverFinding> ofOpenCluster(SourceAccess source) {
         return source.rules().isEmpty()
                 ? Stream.empty()
-                : Stream.of(new Finding(
+                : Stream.of(new ChangeOverFinding(
                         Kind.ACLS_NOT_ENFORCED,
                         List.of(),
                         "the source has " + Amount.of(source.rules().size(), "ACL")
@@ -47,7 +47,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     /** Names the rights to write that the mirror has taken away within the last hour. It does not need the source. */
-    public static Stream<Finding> ofLostWrites(CheckedTopics topics, long wallMs) {
+    public static Stream<ChangeOverFinding> ofLostWrites(CheckedTopics topics, long wallMs) {
         List<AccessRule> lost = topics
                 .image()
                 .mirrors()
@@ -64,7 +64,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         List<String> commands = lost.stream()
                 .map(rule -> command(rule.isDeny() ? "revoke" : "grant", rule))
                 .toList();
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.WRITES_REVOKED,
                 lost,
                 "within the last hour, the mirror has copied the loss of a right to write, by removing or adding these ACLs",
@@ -72,7 +72,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     /** Takes the source's groups that read the topics. */
-    public Stream<Finding> all(Collection<String> groups) {
+    public Stream<ChangeOverFinding> all(Collection<String> groups) {
         List<AccessRule> rules = relevantRules();
         List<AccessRule> missing =
                 rules.stream().filter(rule -> !isInEffect(rule)).toList();
@@ -83,17 +83,17 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                 .filter(rule -> rule.isDeny() && !mayFenceSource(rule))
                 .toList();
         return Stream.of(
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.ACLS_MISSING,
                                 grants,
                                 "these ACLs of the source do not apply here",
                                 cureOf(grants, fences)),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.DENIALS_MISSING,
                                 denials,
                                 "these denials of the source do not apply here",
                                 cureOf(denials, fences)),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.WRITES_DENIED_AT_SOURCE,
                                 fences,
                                 "these denials apply only at the source",
@@ -203,12 +203,12 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                 + (rule.isDeny() ? " --deny" : "");
     }
 
-    private Stream<Finding> missingUsers() {
+    private Stream<ChangeOverFinding> missingUsers() {
         List<AccessEntry> missing = source.entries().stream()
                 .filter(entry -> entry instanceof StoredPassword || entry instanceof RoleMember)
                 .filter(entry -> !topics.image().access().containsKey(entry.key()))
                 .toList();
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.USERS_MISSING,
                 missing,
                 "these passwords and members of roles are not here",
@@ -216,7 +216,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                         + "\"; or add them with \"lograft security user add\" and \"lograft security role add\"");
     }
 
-    private Stream<Finding> usersWithoutLogin(List<AccessRule> grants) {
+    private Stream<ChangeOverFinding> usersWithoutLogin(List<AccessRule> grants) {
         List<String> principals =
                 grants.stream().map(AccessRule::principal).distinct().sorted().toList();
         Map<Boolean, List<String>> byDoubt = principals.stream()
@@ -230,20 +230,20 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                 .map(member -> Names.ROLE + ((RoleMember) member).role())
                 .collect(Collectors.toSet());
         return Stream.of(
-                        Finding.aboutEach(
+                        ChangeOverFinding.aboutEach(
                                 Kind.USERS_MISSING,
                                 byDoubt.get(false),
                                 "these users have ACLs at the source, but no password here",
                                 name -> "run \"lograft security user add " + TerminalEscaper.shellWord(name)
                                         + "\", or \"lograft security user import\" for Kafka's JAAS file"),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.USERS_MISSING,
                                 principals.stream()
                                         .filter(name -> name.startsWith(Names.ROLE) && !withMembers.contains(name))
                                         .toList(),
                                 "these roles have ACLs at the source, but no members here",
                                 "add them with \"lograft security role add\", or let the mirror copy them with --access users"),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.USERS_UNVERIFIED,
                                 byDoubt.get(true),
                                 "these users have no password here",
@@ -252,7 +252,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     /** At the source, any ACL closes a topic or group. Here, it takes one that allows reading or writing to open it. */
-    private Stream<Finding> openResources(Collection<String> groups) {
+    private Stream<ChangeOverFinding> openResources(Collection<String> groups) {
         if (!source.isOpenWithoutAcl()) {
             return Stream.empty();
         }
@@ -270,7 +270,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         List<AccessRule> ofGroups = deciding.stream()
                 .filter(rule -> rule.resource().type() == Resource.Type.GROUP)
                 .toList();
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.OPEN_AT_SOURCE,
                 Stream.concat(
                                 topics.links().keySet().stream()

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.check;
 
 import io.lograft.broker.mirror.SourceClusterClient;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -49,9 +49,9 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                     Kind.SETTING_DIFFERS,
                     "producers that ask for a longer timeout are refused"));
 
-    public Stream<Finding> all() {
+    public Stream<ChangeOverFinding> all() {
         if (!source.refusal().isEmpty()) {
-            return Stream.of(new Finding(
+            return Stream.of(new ChangeOverFinding(
                     Kind.SETTING_DIFFERS,
                     List.of(),
                     "the brokers' settings could not be compared: " + source.refusal(),
@@ -64,7 +64,7 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                 .flatMap(Function.identity());
     }
 
-    private Optional<Finding> lower(Limit limit) {
+    private Optional<ChangeOverFinding> lower(Limit limit) {
         return atSource(limit.setting())
                 .filter(there -> there.matches("-?[0-9]{1,19}"))
                 .filter(there ->
@@ -105,7 +105,7 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
         return Optional.ofNullable(source.values().get(key)).filter(value -> !value.isEmpty());
     }
 
-    private Optional<Finding> cleanupPolicy() {
+    private Optional<ChangeOverFinding> cleanupPolicy() {
         Setting<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY;
         return atSource(policy)
                 .filter(there -> !here.get(policy).stream().allMatch(there::contains))
@@ -113,7 +113,7 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                         Kind.RETENTION_SHORTER, policy, there, "topics that are created here lose other records"));
     }
 
-    private Optional<Finding> creation() {
+    private Optional<ChangeOverFinding> creation() {
         Setting<Boolean> creates = TopicSettingTable.CREATES_TOPICS;
         return atSource(creates)
                 .filter(there -> Boolean.parseBoolean(there) && !here.get(creates))
@@ -121,9 +121,9 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                         Kind.SETTING_DIFFERS, creates, there, "clients cannot use a topic before it is created"));
     }
 
-    private Finding finding(Kind kind, Setting<?> setting, String there, String consequence) {
+    private ChangeOverFinding finding(Kind kind, Setting<?> setting, String there, String consequence) {
         String assignment = setting.key() + "=" + there;
-        return new Finding(
+        return new ChangeOverFinding(
                 kind,
                 List.of(setting.key()),
                 setting.key() + " is " + there + " at the source and "

@@ -4,7 +4,7 @@ import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> source) {
 
     /** {@code refusals} says why the mirror could not copy the offsets of some groups. */
-    public Stream<Finding> all(MirrorLocalOffsets here, Map<String, String> refusals) {
+    public Stream<ChangeOverFinding> all(MirrorLocalOffsets here, Map<String, String> refusals) {
         MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
         List<String> readers = named(this::readsTopics);
         List<String> selected = selected();
@@ -32,7 +32,7 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                 .filter(name -> source.get(name).kind() == GroupState.Kind.QUEUE)
                 .toList();
         return Stream.of(
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.OFFSETS_NOT_COPIED,
                                 named(group -> group.kind() == GroupState.Kind.FORBIDDEN).stream()
                                         .filter(filter::selectsGroup)
@@ -41,17 +41,17 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                                 "at the source, give the mirror's user Describe on them, and for share groups DescribeConfigs too"),
                         selected.stream()
                                 .filter(refusals::containsKey)
-                                .limit(Finding.SUBJECTS_MAX)
+                                .limit(ChangeOverFinding.SUBJECTS_MAX)
                                 .map(name -> refused(name, refusals.get(name))),
                         ofQueues(queues),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.GROUPS_LEFT_OUT,
                                 readers.stream()
                                         .filter(name -> !filter.selectsGroup(name))
                                         .toList(),
                                 "the mirror's patterns leave out these groups, which read its topics",
                                 "before they start here, set their offsets with \"lograft group reset-offsets\""),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.GROUPS_AT_SOURCE,
                                 selected.stream()
                                         .filter(name -> source.get(name).hasMembers())
@@ -79,17 +79,17 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                 .anyMatch(partition -> topics.links().containsKey(partition.topic()));
     }
 
-    private static Finding refused(String group, String reason) {
-        return new Finding(
+    private static ChangeOverFinding refused(String group, String reason) {
+        return new ChangeOverFinding(
                 Kind.OFFSETS_NOT_COPIED,
                 List.of(group),
                 "the offsets of " + TopicNameAndConfigValidator.abbreviate(group) + " are not copied: " + reason,
                 "fix that; if another group or queue has its name here, delete that one");
     }
 
-    private Stream<Finding> ofQueues(List<String> queues) {
+    private Stream<ChangeOverFinding> ofQueues(List<String> queues) {
         if (!topics.image().supports(Feature.STANDBY_MIRRORS)) {
-            return Finding.about(
+            return ChangeOverFinding.about(
                     Kind.OFFSETS_NOT_COPIED,
                     queues,
                     "this metadata version copies no queues",
@@ -104,16 +104,16 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                                                 source.get(name).settings())
                                         .stream()
                                         .map(
-                                                note -> new Finding(
+                                                note -> new ChangeOverFinding(
                                                         Kind.QUEUE_INCOMPLETE,
                                                         List.of(name),
                                                         note,
                                                         "fix that at the source, or after the change-over with \"lograft queue alter\"")))
-                .limit(Finding.SUBJECTS_MAX);
+                .limit(ChangeOverFinding.SUBJECTS_MAX);
     }
 
     /** The mirror no longer changes these offsets, so the source's group has gone on without them. */
-    private Stream<Finding> behind(MirrorLocalOffsets here) {
+    private Stream<ChangeOverFinding> behind(MirrorLocalOffsets here) {
         boolean areAllMirrored = MirrorOwnership.promotedTopics(
                         topics.image(), topics.mirror().name())
                 .isEmpty();
@@ -126,7 +126,7 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                         .isPresent())
                 .map(offset -> offset.group().name())
                 .toList();
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.GROUPS_BEHIND,
                 groups,
                 "these groups are further at the source than here, and would repeat that work",

@@ -5,7 +5,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.SourceClusterClient.Producer;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
     private static final long WRITING_MS = 30_000;
 
     /** Compares the source's high watermarks at two times, a few seconds apart. */
-    public Stream<Finding> ofMirrored(Map<TopicPartition, Long> before, ChangeOverActions.SourceEnds now) {
+    public Stream<ChangeOverFinding> ofMirrored(Map<TopicPartition, Long> before, ChangeOverActions.SourceEnds now) {
         SortedSet<String> written = now.highWatermarks().entrySet().stream()
                 .filter(end -> !end.getValue().equals(before.get(end.getKey()))
                         || !end.getValue().equals(now.stableOffsets().get(end.getKey())))
@@ -44,12 +44,12 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .filter(name -> topics.isMirrored(name) && !written.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
         return Stream.concat(
-                Finding.about(
+                ChangeOverFinding.about(
                         Kind.PRODUCERS_WRITING,
                         written,
                         "producers still write at the source" + who(written, WRITING_MS) + ", to these topics",
                         "stop them before you promote the mirror"),
-                Finding.about(
+                ChangeOverFinding.about(
                         Kind.PRODUCERS_RECENT,
                         recent,
                         "nothing is written at the source now, but within the last five minutes producers have written to",
@@ -57,12 +57,12 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
     }
 
     /** Finds the records that the source has beyond those that were copied before the change-over. */
-    public Stream<Finding> ofPromoted(Map<TopicPartition, Long> ends) {
+    public Stream<ChangeOverFinding> ofPromoted(Map<TopicPartition, Long> ends) {
         SortedSet<String> written = ends.entrySet().stream()
                 .filter(end -> !topics.isMirrored(end.getKey().topic()) && end.getValue() > copiedEnd(end.getKey()))
                 .map(end -> end.getKey().topic())
                 .collect(Collectors.toCollection(TreeSet::new));
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.RECORDS_LEFT_BEHIND,
                 written,
                 "the source has records" + who(written, RECENT_MS) + " that were not copied before the change-over, in",
@@ -94,10 +94,10 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .toList();
         List<String> parts = new ArrayList<>();
         if (!ids.isEmpty()) {
-            parts.add(Finding.listed(ids));
+            parts.add(ChangeOverFinding.listed(ids));
         }
         if (!users.isEmpty()) {
-            parts.add("its ACLs admit " + Finding.listed(users));
+            parts.add("its ACLs admit " + ChangeOverFinding.listed(users));
         }
         return parts.isEmpty() ? "" : " (" + String.join("; ", parts) + ")";
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.check;
 
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,10 +16,10 @@ public record SchemaFindings(CheckedTopics topics) {
      * For a mirror without a registry. Kafka's protocol shows only whether the source has a registry's topic. A registry
      * whose topic is copied can move here with it.
      */
-    public Stream<Finding> withoutRegistry(SourceClusterMetadata source) {
+    public Stream<ChangeOverFinding> withoutRegistry(SourceClusterMetadata source) {
         boolean hasRegistryHere = REGISTRY_TOPICS.stream()
                 .anyMatch(name -> topics.image().topic(name).isPresent());
-        return Finding.about(
+        return ChangeOverFinding.about(
                 Kind.SCHEMAS_NOT_COPIED,
                 REGISTRY_TOPICS.stream()
                         .filter(name -> source.topics().containsKey(name) && !hasRegistryHere)
@@ -29,10 +29,10 @@ public record SchemaFindings(CheckedTopics topics) {
     }
 
     /** {@code notes} are those of a copy of the source's registry. */
-    public Stream<Finding> ofCopy(List<String> notes) {
+    public Stream<ChangeOverFinding> ofCopy(List<String> notes) {
         return notes.stream()
-                .limit(Finding.SUBJECTS_MAX)
-                .map(note -> new Finding(
+                .limit(ChangeOverFinding.SUBJECTS_MAX)
+                .map(note -> new ChangeOverFinding(
                         Kind.SCHEMAS_NOT_COPIED,
                         List.of(),
                         "the copy of the source's registry is incomplete: " + note,

@@ -4,7 +4,7 @@ import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.mirror.check.Finding.Kind;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorTopicSelector;
 import io.lograft.model.TopicPartition;
@@ -24,7 +24,7 @@ public record TopicFindings(CheckedTopics topics) {
     private static final long LAG_MS_MAX = 5_000;
 
     /** {@code uncopied} has the selected topics that the mirror cannot copy, and {@code plans} all selected ones. */
-    public Stream<Finding> ofTopics(
+    public Stream<ChangeOverFinding> ofTopics(
             SourceClusterMetadata source,
             SortedMap<String, MirrorTopicPlan> plans,
             SortedMap<String, MirrorTopicPlan.Skip> uncopied) {
@@ -36,12 +36,12 @@ public record TopicFindings(CheckedTopics topics) {
                 .toList();
         return Stream.of(
                         failed.stream().limit(SINGLE_FINDINGS_MAX).map(name -> notCopied(name, uncopied.get(name))),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.TOPIC_NOT_COPIED,
                                 failed.stream().skip(SINGLE_FINDINGS_MAX).toList(),
                                 "these topics are not copied either",
                                 "to see why, add --topic NAME"),
-                        Finding.about(
+                        ChangeOverFinding.about(
                                 Kind.TOPIC_NOT_COPIED,
                                 fresh,
                                 "these topics of the source are not here yet",
@@ -50,12 +50,12 @@ public record TopicFindings(CheckedTopics topics) {
                                         : "wait until the mirror has created them, which a promotion also does"),
                         deleted(source),
                         givenUp(source),
-                        topics.isWholeMirror() ? leftOut(source) : Stream.<Finding>empty())
+                        topics.isWholeMirror() ? leftOut(source) : Stream.<ChangeOverFinding>empty())
                 .flatMap(Function.identity());
     }
 
-    private Finding notCopied(String name, MirrorTopicPlan.Skip why) {
-        return new Finding(
+    private ChangeOverFinding notCopied(String name, MirrorTopicPlan.Skip why) {
+        return new ChangeOverFinding(
                 Kind.TOPIC_NOT_COPIED,
                 List.of(name),
                 "topic " + name + " is not copied: " + why.reason(),
@@ -64,19 +64,19 @@ public record TopicFindings(CheckedTopics topics) {
                         : why.cure());
     }
 
-    private Stream<Finding> deleted(SourceClusterMetadata source) {
+    private Stream<ChangeOverFinding> deleted(SourceClusterMetadata source) {
         List<String> gone = topics.links().keySet().stream()
                 .filter(name -> topics.isMirrored(name) && source.lacks(name))
                 .toList();
-        return Finding.aboutEach(
+        return ChangeOverFinding.aboutEach(
                 Kind.TOPIC_DELETED,
                 gone,
                 "a promotion is refused, because the source no longer has or shows these topics",
                 name -> SourceClusterMetadata.cureOfDeletion(topics.mirror().name(), name));
     }
 
-    private Stream<Finding> givenUp(SourceClusterMetadata source) {
-        return Finding.aboutEach(
+    private Stream<ChangeOverFinding> givenUp(SourceClusterMetadata source) {
+        return ChangeOverFinding.aboutEach(
                 Kind.TOPICS_LEFT_OUT,
                 topics.image().mirrors().progress(topics.mirror().name()).deletedTopics().stream()
                         .filter(name -> topics.covers(name) && source.topics().containsKey(name) && !topics.hasEnded())
@@ -85,7 +85,7 @@ public record TopicFindings(CheckedTopics topics) {
                 name -> "if you need them, run: " + include(name));
     }
 
-    private Stream<Finding> leftOut(SourceClusterMetadata source) {
+    private Stream<ChangeOverFinding> leftOut(SourceClusterMetadata source) {
         MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
         Map<Boolean, List<String>> byOversight = source.topics().values().stream()
                 .filter(topic -> !topic.isInternal() && !filter.selectsTopic(topic) && !isCopiedByAnother(topic.name()))
@@ -93,7 +93,7 @@ public record TopicFindings(CheckedTopics topics) {
                         filter::overlooksTopic,
                         Collectors.mapping(SourceClusterMetadata.Topic::name, Collectors.toList())));
         return Stream.concat(
-                Finding.aboutEach(
+                ChangeOverFinding.aboutEach(
                         Kind.TOPIC_OVERLOOKED,
                         byOversight.get(true),
                         "these topics are not copied, because their names begin with two underscores",
@@ -101,7 +101,7 @@ public record TopicFindings(CheckedTopics topics) {
                                 ? "if you need them, copy them with a new mirror and --topic "
                                         + MirrorTopicSelector.optionValueFor(name)
                                 : "run \"" + include(name) + "\", or the same with --exclude if you do not need them"),
-                Finding.about(
+                ChangeOverFinding.about(
                         Kind.TOPICS_LEFT_OUT,
                         byOversight.get(false),
                         "the mirror's patterns leave out these topics",
@@ -121,9 +121,9 @@ public record TopicFindings(CheckedTopics topics) {
     }
 
     /** Needs only this cluster, so it also works while the source is gone. */
-    public Stream<Finding> ofCopies(List<MirrorPartitionReport> reports) {
+    public Stream<ChangeOverFinding> ofCopies(List<MirrorPartitionReport> reports) {
         if (topics.mirror().state() == Mirror.State.PAUSED) {
-            return Stream.of(new Finding(
+            return Stream.of(new ChangeOverFinding(
                     Kind.PAUSED,
                     List.of(topics.mirror().name()),
                     "the mirror is paused, so it copies no record, offset or ACL",
@@ -135,18 +135,20 @@ public record TopicFindings(CheckedTopics topics) {
                 .filter(copy -> !copy.state().equals(MirrorPartitionReport.MIRRORING) || copy.lagMs() > LAG_MS_MAX)
                 .toList();
         return Stream.concat(
-                Finding.about(
+                ChangeOverFinding.about(
                         Kind.PARTITIONS_BEHIND,
                         partitions(behind, true),
                         "these partitions have failed, and are not copied any further",
                         "\"" + topics.command("describe")
                                 + "\" gives the reason; then resume the mirror, or delete the topic"
                                 + " here to copy it again"),
-                Finding.about(
+                ChangeOverFinding.about(
                         Kind.PARTITIONS_BEHIND,
                         partitions(behind, false),
                         "these partitions may lack the source's newest records",
-                        "wait until \"" + topics.command("describe") + "\" shows no lag, or fix what its notes name"));
+                        "\"" + topics.command("describe")
+                                + "\" shows the lag and its cause; a promotion waits for these records, and a failover"
+                                + " leaves them behind"));
     }
 
     private static List<TopicPartition> partitions(List<MirrorPartitionReport> copies, boolean hasFailed) {

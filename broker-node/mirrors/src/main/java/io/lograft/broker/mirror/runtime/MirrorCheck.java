@@ -8,8 +8,8 @@ import io.lograft.broker.mirror.ChangeOverRequest;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.check.AccessFindings;
+import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
-import io.lograft.broker.mirror.check.Finding;
 import io.lograft.broker.mirror.check.TopicFindings;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.Amount;
@@ -43,7 +43,7 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         UpkeepStatus upkeep =
                 await(MirrorStatusSnapshot.of(context, mirror.name())).syncStatus();
         List<MirrorFinding> findings = new ArrayList<>();
-        CompletableFuture<List<Finding>> compared = Task.queue(1).supply(() -> compare(mirror, loop, upkeep));
+        CompletableFuture<List<ChangeOverFinding>> compared = Task.queue(1).supply(() -> compare(mirror, loop, upkeep));
         long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
         try {
             if (!Task.awaitUpTo(limitMs, compared)) {
@@ -67,7 +67,7 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         return CheckMirrorResponse.newBuilder().addAllFindings(findings).build();
     }
 
-    private List<Finding> compare(Mirror mirror, MirrorLoop loop, UpkeepStatus upkeep) {
+    private List<ChangeOverFinding> compare(Mirror mirror, MirrorLoop loop, UpkeepStatus upkeep) {
         SourceClusterClient source = loop.source();
         MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
         CheckedTopics topics = topics(mirror);
@@ -77,13 +77,13 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
             }
         }
         MirrorComparison comparison = new MirrorComparison(context, topics, source, atSource);
-        List<Finding> findings = new ArrayList<>(comparison.ofTopics(upkeep.getRefusedTopicsMap()));
+        List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(upkeep.getRefusedTopicsMap()));
         findings.addAll(comparison.ofClients(upkeep.getRefusedGroupsMap()));
         findings.addAll(comparison.ofSchemas());
         if (!request.getQuick()) {
             findings.addAll(comparison.ofProducers());
         }
-        findings.sort(Comparator.comparing(Finding::kind));
+        findings.sort(Comparator.comparing(ChangeOverFinding::kind));
         return findings;
     }
 
@@ -98,8 +98,8 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         return CheckedTopics.of(context.image(), mirror, request.getTopicsList());
     }
 
-    private static Finding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
-        return Finding.notCompared(
+    private static ChangeOverFinding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
+        return ChangeOverFinding.notCompared(
                 "source",
                 failure.getMessage(),
                 upkeep.hasFindingsAgeMs()
@@ -108,11 +108,11 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
                         : "if it is gone, compare the topics, groups and ACLs here with those that your applications need");
     }
 
-    static List<MirrorFinding> messages(List<Finding> findings) {
+    static List<MirrorFinding> messages(List<ChangeOverFinding> findings) {
         return findings.stream().map(MirrorCheck::message).toList();
     }
 
-    private static MirrorFinding message(Finding finding) {
+    private static MirrorFinding message(ChangeOverFinding finding) {
         return MirrorFinding.newBuilder()
                 .setKind(finding.kind().word())
                 .setSerious(finding.kind().isSerious())

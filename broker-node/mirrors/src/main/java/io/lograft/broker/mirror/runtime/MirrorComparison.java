@@ -12,8 +12,8 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.AccessFindings;
 import io.lograft.broker.mirror.check.BrokerSettingFindings;
+import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
-import io.lograft.broker.mirror.check.Finding;
 import io.lograft.broker.mirror.check.GroupFindings;
 import io.lograft.broker.mirror.check.ProducerFindings;
 import io.lograft.broker.mirror.check.SchemaFindings;
@@ -45,16 +45,16 @@ record MirrorComparison(
     private static final long WATCH_MS = 3_000;
 
     /** Takes the refusals of {@link MirrorTopicSync#apply}, and asks the source nothing more. */
-    List<Finding> ofTopics(Map<String, String> refusals) {
+    List<ChangeOverFinding> ofTopics(Map<String, String> refusals) {
         return new TopicFindings(topics)
                 .ofTopics(view(), atSource.plans(), atSource.uncopied(refusals))
                 .toList();
     }
 
     /** Compares the groups, queues, ACLs, users and the brokers' settings. It takes why some groups are not copied. */
-    List<Finding> ofClients(Map<String, String> refusedGroups) {
+    List<ChangeOverFinding> ofClients(Map<String, String> refusedGroups) {
         List<String> readers = new ArrayList<>();
-        List<Finding> findings = new ArrayList<>(attempt(GROUPS, () -> {
+        List<ChangeOverFinding> findings = new ArrayList<>(attempt(GROUPS, () -> {
             GroupFindings groups = new GroupFindings(
                     topics, MirrorOffsetSync.groups(mirror().with(Mirror.Selection.ALL), source, view()));
             readers.addAll(groups.selected());
@@ -66,7 +66,7 @@ record MirrorComparison(
                 new BrokerSettingFindings(broker, context.settings().broker().at(topics.image()))
                         .all()
                         .toList());
-        List<Finding> ofAccess = attempt("ACLs", () -> ofAccess(broker, readers));
+        List<ChangeOverFinding> ofAccess = attempt("ACLs", () -> ofAccess(broker, readers));
         // A cluster that is open to all locks nobody out, whatever the source's ACLs are.
         ofAccess.stream()
                 .filter(finding -> !finding.kind().isSerious()
@@ -84,7 +84,7 @@ record MirrorComparison(
         }
     }
 
-    private Stream<Finding> ofAccess(SourceClusterClient.Settings broker, List<String> groups) {
+    private Stream<ChangeOverFinding> ofAccess(SourceClusterClient.Settings broker, List<String> groups) {
         SourceAccess access = readAccess(broker);
         return context.access()
                 .enforced()
@@ -109,7 +109,7 @@ record MirrorComparison(
     }
 
     /** A running mirror copies the registry now, as its next round would. Once it has ended, the ids are this cluster's. */
-    List<Finding> ofSchemas() {
+    List<ChangeOverFinding> ofSchemas() {
         Optional<MirrorSchemaCopier> copier = mirror().state() == Mirror.State.RUNNING
                 ? context.sources().schemas(mirror().source())
                 : Optional.empty();
@@ -119,14 +119,14 @@ record MirrorComparison(
     }
 
     /** Takes the notes of a copy of the source's registry, if the mirror has one. */
-    List<Finding> ofSchemas(List<String> notes) {
+    List<ChangeOverFinding> ofSchemas(List<String> notes) {
         SchemaFindings schemas = new SchemaFindings(topics);
         return (mirror().source().registryUrl().isEmpty() ? schemas.withoutRegistry(view()) : schemas.ofCopy(notes))
                 .toList();
     }
 
     /** Watches the source's ends for a few seconds, if any topic is still mirrored. */
-    List<Finding> ofProducers() {
+    List<ChangeOverFinding> ofProducers() {
         return attempt("producers", () -> {
             List<String> names = topics.links().keySet().stream()
                     .filter(name -> view().topics().containsKey(name) && !atSource.isCopyAtSource(name))
@@ -155,11 +155,12 @@ record MirrorComparison(
         }
     }
 
-    private static List<Finding> attempt(String part, Supplier<Stream<Finding>> comparison) {
+    private static List<ChangeOverFinding> attempt(String part, Supplier<Stream<ChangeOverFinding>> comparison) {
         try {
             return comparison.get().toList();
         } catch (RuntimeException failure) {
-            return List.of(Finding.notCompared(part, MirrorFailures.of(failure).getMessage(), TRY_AGAIN));
+            return List.of(ChangeOverFinding.notCompared(
+                    part, MirrorFailures.of(failure).getMessage(), TRY_AGAIN));
         }
     }
 

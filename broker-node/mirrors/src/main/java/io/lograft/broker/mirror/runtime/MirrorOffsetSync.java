@@ -250,7 +250,7 @@ final class MirrorOffsetSync {
             notes.addAll(queue.notes());
         });
         SortedMap<String, RequestFailedException> refusals = tryEach(commits, (name, commit) -> commit.run());
-        commits.keySet().stream().filter(policy::hasMoved).forEach(moved::add);
+        moved.addAll(commits.keySet().stream().filter(policy::hasMoved).toList());
         notes.addAll(notesOnRefusals(refusals, moved));
         Set<String> copied = new TreeSet<>(commits.keySet());
         copied.removeIf(name -> refusals.containsKey(name) || keptOwn.contains(name) || moved.contains(name));

@@ -20,9 +20,9 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.AccessFindings;
+import io.lograft.broker.mirror.check.ChangeOverFinding;
+import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.broker.mirror.check.CheckedTopics;
-import io.lograft.broker.mirror.check.Finding;
-import io.lograft.broker.mirror.check.Finding.Kind;
 import io.lograft.broker.mirror.check.ProducerFindings;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
@@ -126,7 +126,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         topics.remove("orders");
 
         assertThat(findings())
-                .extracting(Finding::kind, Finding::subjects)
+                .extracting(ChangeOverFinding::kind, ChangeOverFinding::subjects)
                 .containsExactly(
                         tuple(Kind.TOPIC_NOT_COPIED, List.of("local")),
                         tuple(Kind.TOPIC_NOT_COPIED, List.of("_schemas", "new")),
@@ -151,7 +151,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         change(new MirrorChange.Select("old", List.of(), List.of("local", "own")));
         here.topic(new TopicId(8, 8), "own", 1);
 
-        assertThat(findings()).extracting(Finding::kind).containsExactly(Kind.TOPICS_LEFT_OUT);
+        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.TOPICS_LEFT_OUT);
         assertThatThrownBy(() -> change(new MirrorChange.Select("old", List.of(), List.of("ord.*"))))
                 .hasMessageContaining("copies these topics already: orders");
     }
@@ -172,7 +172,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         assertThat(findings()).isEmpty();
 
         rules.add(AccessRule.allow("shop", Operation.DELETE, "topic:orders").denying());
-        assertThat(findings()).extracting(Finding::kind).containsExactly(Kind.DENIALS_MISSING);
+        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.DENIALS_MISSING);
     }
 
     @Test
@@ -180,7 +180,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         here.submit(new MetadataCommand.AlterAccess(List.of(WRITES), List.of()));
         rules.add(WRITES.denying());
 
-        assertThat(findings()).extracting(Finding::kind).containsExactly(Kind.WRITES_DENIED_AT_SOURCE);
+        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.WRITES_DENIED_AT_SOURCE);
     }
 
     @Test
@@ -211,7 +211,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
         assertThat(AccessFindings.ofLostWrites(checked(), nowMs))
                 .singleElement()
-                .extracting(Finding::cure)
+                .extracting(ChangeOverFinding::cure)
                 .asString()
                 .contains("lograft security grant", "write", "topic:orders");
         assertThat(AccessFindings.ofLostWrites(
@@ -232,7 +232,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                 ""));
 
         assertThat(findings())
-                .extracting(Finding::subjects)
+                .extracting(ChangeOverFinding::subjects)
                 .containsExactly(
                         List.of("offsets.retention.minutes"), List.of("log.retention.ms"), List.of("topic:orders"));
         assertThat(findings()).allMatch(finding -> finding.kind().isSerious());
@@ -248,7 +248,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                         true, Map.of(ORDERS, new SourceClusterClient.Position(3, "")), GroupState.Kind.CONSUMERS));
 
         assertThat(findings())
-                .extracting(Finding::kind, Finding::subjects)
+                .extracting(ChangeOverFinding::kind, ChangeOverFinding::subjects)
                 .containsExactly(
                         tuple(Kind.OFFSETS_NOT_COPIED, List.of("hidden")),
                         tuple(Kind.GROUPS_AT_SOURCE, List.of("billing")));
@@ -263,10 +263,12 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
         assertThat(before.ofMirrored(Map.of(ORDERS, 4L), now))
                 .singleElement()
-                .extracting(Finding::problem)
+                .extracting(ChangeOverFinding::problem)
                 .asString()
                 .contains("transactional id till", "User:shop", "orders");
-        assertThat(before.ofMirrored(ends, now)).extracting(Finding::kind).containsExactly(Kind.PRODUCERS_RECENT);
+        assertThat(before.ofMirrored(ends, now))
+                .extracting(ChangeOverFinding::kind)
+                .containsExactly(Kind.PRODUCERS_RECENT);
 
         TopicId id = here.image().topic("orders").orElseThrow().id();
         change(new MirrorChange.Advance(id, TopicLink.State.STOPPING, List.of()));
@@ -274,18 +276,18 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         ProducerFindings after = new ProducerFindings(checked(), producers, List.of(), 1_001_000);
         assertThat(after.ofPromoted(ends)).isEmpty();
         assertThat(after.ofPromoted(Map.of(ORDERS, 6L)))
-                .extracting(Finding::kind)
+                .extracting(ChangeOverFinding::kind)
                 .containsExactly(Kind.RECORDS_LEFT_BEHIND);
     }
 
-    private Finding finding(Kind kind) {
+    private ChangeOverFinding finding(Kind kind) {
         return findings().stream()
                 .filter(finding -> finding.kind() == kind)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private List<Finding> findings() {
+    private List<ChangeOverFinding> findings() {
         MirrorComparison comparison = new MirrorComparison(context, checked(), source, readTopics());
         return inTask(() -> Stream.of(
                         comparison.ofTopics(Map.of()), comparison.ofClients(Map.of()), comparison.ofSchemas(List.of()))

@@ -42,12 +42,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Draws ordinary changes of topics and ACLs at a source and here, while the topics are promoted one at a time. The
  * mirror's commands may arrive late. After each step, the table "Who owns what" of the manual must hold.
  */
+@Tag("seeded")
 final class MirrorOwnershipTest {
     private static final List<String> NAMES = List.of("shop-a", "shop-b", "shop-c", "other");
     private static final List<String> PATTERNS = List.of("shop-a", "shop-b", "shop-c", "shop-*", "*");

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param subjects the names of what differs; at most {@link #SUBJECTS_MAX}
  */
-public record Finding(Kind kind, List<String> subjects, String problem, String cure) {
+public record ChangeOverFinding(Kind kind, List<String> subjects, String problem, String cure) {
     static final int SUBJECTS_MAX = 100;
 
     /** A sentence names no more subjects, so that it stays readable. */
@@ -63,20 +63,20 @@ public record Finding(Kind kind, List<String> subjects, String problem, String c
         }
     }
 
-    public Finding {
+    public ChangeOverFinding {
         subjects = List.copyOf(subjects.subList(0, Math.min(subjects.size(), SUBJECTS_MAX)));
     }
 
     /** Returns a finding whose problem ends with the names of its subjects, or nothing if there are none. */
-    public static Stream<Finding> about(Kind kind, Collection<?> subjects, String problem, String cure) {
+    public static Stream<ChangeOverFinding> about(Kind kind, Collection<?> subjects, String problem, String cure) {
         List<String> names = subjects.stream().map(Object::toString).distinct().toList();
         return names.isEmpty()
                 ? Stream.empty()
-                : Stream.of(new Finding(kind, names, problem + ": " + listed(names), cure));
+                : Stream.of(new ChangeOverFinding(kind, names, problem + ": " + listed(names), cure));
     }
 
     /** Like {@link #about}, with a cure for each subject. It names the only one, or has NAME in its place. */
-    public static Stream<Finding> aboutEach(
+    public static Stream<ChangeOverFinding> aboutEach(
             Kind kind, Collection<String> subjects, String problem, UnaryOperator<String> cure) {
         return about(
                 kind,
@@ -86,8 +86,9 @@ public record Finding(Kind kind, List<String> subjects, String problem, String c
     }
 
     /** Returns the finding that a part of the source could not be read. */
-    public static Finding notCompared(String part, String reason, String cure) {
-        return new Finding(Kind.NOT_COMPARED, List.of(part), "the " + part + " could not be compared: " + reason, cure);
+    public static ChangeOverFinding notCompared(String part, String reason, String cure) {
+        return new ChangeOverFinding(
+                Kind.NOT_COMPARED, List.of(part), "the " + part + " could not be compared: " + reason, cure);
     }
 
     static String listed(List<String> names) {
