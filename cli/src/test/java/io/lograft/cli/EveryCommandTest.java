@@ -236,6 +236,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "mirror list --help", "Usage: lograft mirror list"),
                 new Row(Cluster.TOPICS, "mirror describe --help", "Usage: lograft mirror describe"),
                 new Row(Cluster.TOPICS, "mirror verify --help", "Usage: lograft mirror verify"),
+                new Row(Cluster.TOPICS, "mirror check --help", "Usage: lograft mirror check"),
                 new Row(Cluster.TOPICS, "mirror alter --help", "Usage: lograft mirror alter"),
                 new Row(Cluster.TOPICS, "mirror pause --help", "Usage: lograft mirror pause"),
                 new Row(Cluster.TOPICS, "mirror resume --help", "Usage: lograft mirror resume"),
