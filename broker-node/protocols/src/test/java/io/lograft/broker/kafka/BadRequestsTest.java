@@ -245,6 +245,12 @@ final class BadRequestsTest {
                 Errors.UNKNOWN_TOPIC_ID,
                 (OffsetCommitRequestData r) -> r.topics().getFirst().setTopicId(NOBODYS));
         bad(
+                "a member's commit for a deleted topic",
+                ApiKeys.OFFSET_COMMIT,
+                Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                (OffsetCommitRequestData r) ->
+                        r.setGenerationIdOrMemberEpoch(1).topics().getFirst().setTopicId(NOBODYS));
+        bad(
                 "the deletion of an unknown group",
                 ApiKeys.DELETE_GROUPS,
                 Errors.GROUP_ID_NOT_FOUND,

@@ -96,7 +96,7 @@ public final class GroupOffsetHandlers {
 
     private static short unknownTopic(KafkaRequestContext call) {
         return (call.version() >= FIRST_VERSION_WITH_TOPIC_IDS
-                        ? Errors.UNKNOWN_TOPIC_ID
+                        ? KafkaErrors.ofUnknownTopicId(call.request())
                         : Errors.UNKNOWN_TOPIC_OR_PARTITION)
                 .code();
     }

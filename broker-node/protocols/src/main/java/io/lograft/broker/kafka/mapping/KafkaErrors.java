@@ -42,7 +42,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -242,6 +244,16 @@ public final class KafkaErrors {
 
     public static short code(ApiKeys request, ErrorCode cause) {
         return of(request, cause).code();
+    }
+
+    /**
+     * Returns the error for a topic id that does not exist. Java's consumer commits before it gives up a deleted topic.
+     * After UNKNOWN_TOPIC_ID it would repeat that commit until its rebalance times out, and read nothing meanwhile.
+     */
+    public static Errors ofUnknownTopicId(ApiMessage request) {
+        return request instanceof OffsetCommitRequestData commit && commit.generationIdOrMemberEpoch() > 0
+                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                : Errors.UNKNOWN_TOPIC_ID;
     }
 
     /** Returns Kafka's code, which is UNKNOWN_TOPIC_ID for an unknown topic that was requested by id. */

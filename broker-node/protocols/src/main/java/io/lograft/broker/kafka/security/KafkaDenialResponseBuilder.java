@@ -34,7 +34,7 @@ public final class KafkaDenialResponseBuilder {
     /** Returns a response that fails every item of the request. */
     public static ApiMessage of(KafkaRequestContext call, ApiMessage request, Failure why) {
         Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC
-                ? Errors.UNKNOWN_TOPIC_ID
+                ? KafkaErrors.ofUnknownTopicId(request)
                 : KafkaErrors.of(call.api(), why.code());
         ApiMessage denial = parsed(call, request)
                 .getErrorResponse(0, error.exception(why.message()))
