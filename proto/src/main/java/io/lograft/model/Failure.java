@@ -49,6 +49,9 @@ public record Failure(
     /** The detail that is present if the broker speaks no TLS, or a certificate is not accepted. Only the SDK sets it. */
     public static final String TLS_MISMATCH = "tls_mismatch";
 
+    /** The detail of a refused schema with the mirror that copies the registry. The schema is accepted once it is copied. */
+    public static final String MIRROR = "mirror";
+
     private static final String TOPIC_ID = "topic_id";
     private static final String DENIAL = "denial";
 

@@ -13,6 +13,7 @@ import io.lograft.client.SchemaAdmin;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -152,7 +153,7 @@ record ApplyStepExecutor(Admin admin, PrintStream notes) {
     private void registerOnceMirrored(ApplyChange.RegisterSchema register) throws InterruptedException {
         afterMirror(
                 "the schema of " + register.name(),
-                failed -> MirroredTopicSteps.awaitsMirroredSchema(failed.reason()),
+                failed -> failed.failure().detail(Failure.MIRROR).isPresent(),
                 () -> register(register));
     }
 

@@ -55,7 +55,6 @@ final class MessageParsingTest {
             Map.entry("KerberosTicketFailure.java", "the JDK"),
             Map.entry("LocalCluster.java", "the marker of the error line in a process's output"),
             Map.entry("Main.java", "gRPC"),
-            Map.entry("Mirror.java", "the schema registry's protocol, which has no code for a mirror's refusal"),
             Map.entry("SaslMechanisms.java", "a SASL message"),
             Map.entry("MetadataQuorum.java", "Ratis"),
             Map.entry("MetadataStore.java", "RocksDB"),

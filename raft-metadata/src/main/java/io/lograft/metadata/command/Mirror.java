@@ -18,7 +18,6 @@ public record Mirror(
         long throttleBytesPerSecond,
         boolean keepsRecords,
         State state) {
-    private static final String COPIES_SCHEMAS = " copies schemas from ";
 
     /**
      * The cluster that is copied.
@@ -76,17 +75,6 @@ public record Mirror(
 
     public Mirror throttledTo(long bytesPerSecond) {
         return new Mirror(name, source, selection, bytesPerSecond, keepsRecords, state);
-    }
-
-    /** Why this cluster gives no schema id while this mirror copies schemas. */
-    public String refusalOfNewSchema() {
-        return "mirror " + name + COPIES_SCHEMAS + source.registryUrl()
-                + ", which gives the ids; register there until the mirror has ended";
-    }
-
-    /** Returns true for a message that has a {@link #refusalOfNewSchema}. Other refusals have the same error code. */
-    public static boolean isRefusalOfNewSchema(String message) {
-        return message.contains(COPIES_SCHEMAS);
     }
 
     /** A value that stays equal for as long as this mirror exists and selects the same names. */

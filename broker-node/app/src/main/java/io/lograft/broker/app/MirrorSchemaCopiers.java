@@ -55,8 +55,11 @@ final class MirrorSchemaCopiers {
      * Returns why this cluster must not assign schema ids now, if a mirror is copying schemas. Its source could assign
      * the same id to another schema.
      */
-    static Optional<String> newIdBlockedReason(ClusterImage image) {
-        return copying(image).findFirst().map(Mirror::refusalOfNewSchema);
+    static Optional<SchemaRegistryException> refusalOfNewIds(ClusterImage image) {
+        return copying(image)
+                .findFirst()
+                .map(mirror -> SchemaRegistryException.whileMirrored(
+                        mirror.name(), mirror.source().registryUrl()));
     }
 
     private static Stream<Mirror> copying(ClusterImage image) {

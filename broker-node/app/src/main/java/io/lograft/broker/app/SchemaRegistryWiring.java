@@ -117,7 +117,7 @@ final class SchemaRegistryWiring {
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
         validation = new ProduceSchemaValidator(store, parsed, clientCalls);
         changes = new SchemaRegistryWriteService(
-                store, work, guards, () -> MirrorSchemaCopiers.newIdBlockedReason(session.image()));
+                store, work, guards, () -> MirrorSchemaCopiers.refusalOfNewIds(session.image()));
     }
 
     /** See {@link SchemaLogLeaderServiceApi#skipIdsOfDamagedRecords}. */

@@ -4,7 +4,6 @@ import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.client.NewTopic;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueKeys;
-import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,11 +63,6 @@ public final class MirroredTopicSteps {
         Map<String, String> own = new TreeMap<>(topic.configs());
         own.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
         return own;
-    }
-
-    /** Returns true if a schema was refused because a mirror gives the ids. The same request works once it is copied. */
-    public static boolean awaitsMirroredSchema(String refusal) {
-        return Mirror.isRefusalOfNewSchema(refusal);
     }
 
     public List<String> notes() {

@@ -47,7 +47,7 @@ public record RegistryRestSchemaEncoders(SchemaRegistryReadService reads) implem
             throw new RequestFailedException(
                     new Failure(ErrorCode.INVALID_REQUEST, unknownType.getMessage()), unknownType);
         } catch (SchemaRegistryException refused) {
-            throw new RequestFailedException(new Failure(refused.fault().code(), refused.getMessage()), refused);
+            throw new RequestFailedException(refused.failure(), refused);
         }
     }
 }

@@ -101,8 +101,8 @@ public final class SchemaRegistryRestHandler implements HttpApi {
     @Override
     public Optional<Failure> failureOf(RuntimeException thrown) {
         return thrown instanceof SchemaRegistryException refused
-                ? Optional.of(new Failure(refused.fault().code(), refused.getMessage())
-                        .withDetail(REST_CODE, refused.fault().restCode()))
+                ? Optional.of(
+                        refused.failure().withDetail(REST_CODE, refused.fault().restCode()))
                 : Optional.empty();
     }
 

@@ -40,20 +40,20 @@ public final class SchemaRegistryWriteService {
     private final SchemaRegistryStore store;
     private final SchemaTaskExecutor work;
     private final SchemaInUseGuard guards;
-    private final Supplier<Optional<String>> newIdBlockedReason;
+    private final Supplier<Optional<SchemaRegistryException>> refusalOfNewIds;
     private final LongAdder changeCount = new LongAdder();
     private final LongAdder refusedSchemaCount = new LongAdder();
 
-    /** {@code newIdBlockedReason} says why no new id may be given now, if that is so. */
+    /** {@code refusalOfNewIds} says why no new id may be given now, if that is so. */
     public SchemaRegistryWriteService(
             SchemaRegistryStore store,
             SchemaTaskExecutor work,
             SchemaInUseGuard guards,
-            Supplier<Optional<String>> newIdBlockedReason) {
+            Supplier<Optional<SchemaRegistryException>> refusalOfNewIds) {
         this.store = store;
         this.work = work;
         this.guards = guards;
-        this.newIdBlockedReason = newIdBlockedReason;
+        this.refusalOfNewIds = refusalOfNewIds;
     }
 
     /** A producer whose schema is registered already can start even if the log has no leader. */
@@ -99,9 +99,9 @@ public final class SchemaRegistryWriteService {
     }
 
     private <T> SchemaRegistryWriteResult<T> unlessBanned(SchemaRegistryWriteResult<T> decision) {
-        Optional<String> ban = newIdBlockedReason.get();
+        Optional<SchemaRegistryException> ban = refusalOfNewIds.get();
         if (ban.isPresent() && decision.records().stream().anyMatch(SchemaRegistryRecord.Schema.class::isInstance)) {
-            throw SchemaRegistryErrorCode.NOT_PERMITTED.because(ban.get());
+            throw ban.get();
         }
         return decision;
     }

@@ -5,7 +5,6 @@ import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Failure;
 import io.lograft.wire.GrpcErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,7 +21,7 @@ public record SchemaRegistryGrpcCallRunner(BoundedVirtualThreadExecutor threads)
                 client,
                 CompletableFuture.supplyAsync(work, Runnable::run),
                 thrown -> thrown instanceof SchemaRegistryException refused
-                        ? new Failure(refused.fault().code(), refused.getMessage())
+                        ? refused.failure()
                         : GrpcUnaryResponder.unexpected(thrown));
         if (!threads.tryExecute(task)) {
             GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, TOO_MANY);

@@ -10,7 +10,6 @@ import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
-import io.lograft.model.Failure;
 import io.lograft.model.Problem;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
@@ -250,7 +249,7 @@ public final class SchemaRegistryStore {
             request.served();
             return result;
         } catch (SchemaRegistryException failed) {
-            request.refused(new Failure(failed.fault().code(), failed.getMessage()));
+            request.refused(failed.failure());
             throw failed;
         } finally {
             request.dropped();
