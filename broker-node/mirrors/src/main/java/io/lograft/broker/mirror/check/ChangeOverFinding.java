@@ -91,6 +91,10 @@ public record ChangeOverFinding(Kind kind, List<String> subjects, String problem
                 Kind.NOT_COMPARED, List.of(part), "the " + part + " could not be compared: " + reason, cure);
     }
 
+    ChangeOverFinding followedBy(String sentences) {
+        return new ChangeOverFinding(kind, subjects, problem + sentences, cure);
+    }
+
     static String listed(List<String> names) {
         String first = names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
         return names.size() > NAMED_MAX ? first + " and " + (names.size() - NAMED_MAX) + " more" : first;

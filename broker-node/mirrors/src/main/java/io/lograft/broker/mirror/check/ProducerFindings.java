@@ -8,7 +8,6 @@ import io.lograft.broker.mirror.SourceClusterClient.Producer;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.TopicPartition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,10 +44,11 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .collect(Collectors.toCollection(TreeSet::new));
         return Stream.concat(
                 ChangeOverFinding.about(
-                        Kind.PRODUCERS_WRITING,
-                        written,
-                        "producers still write at the source" + who(written, WRITING_MS) + ", to these topics",
-                        "stop them before you promote the mirror"),
+                                Kind.PRODUCERS_WRITING,
+                                written,
+                                "producers still write to these topics at the source",
+                                "stop them before you promote the mirror")
+                        .map(finding -> finding.followedBy(who(written, WRITING_MS))),
                 ChangeOverFinding.about(
                         Kind.PRODUCERS_RECENT,
                         recent,
@@ -63,11 +63,12 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .map(end -> end.getKey().topic())
                 .collect(Collectors.toCollection(TreeSet::new));
         return ChangeOverFinding.about(
-                Kind.RECORDS_LEFT_BEHIND,
-                written,
-                "the source has records" + who(written, RECENT_MS) + " that were not copied before the change-over, in",
-                "stop its producers, and write those records here again; \"" + topics.command("describe")
-                        + "\" shows under END where they begin");
+                        Kind.RECORDS_LEFT_BEHIND,
+                        written,
+                        "the source has records that were not copied before the change-over, in",
+                        "stop its producers, and write those records here again; \"" + topics.command("describe")
+                                + "\" shows under END where they begin")
+                .map(finding -> finding.followedBy(who(written, RECENT_MS)));
     }
 
     private long copiedEnd(TopicPartition partition) {
@@ -92,13 +93,9 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .distinct()
                 .sorted()
                 .toList();
-        List<String> parts = new ArrayList<>();
-        if (!ids.isEmpty()) {
-            parts.add(ChangeOverFinding.listed(ids));
-        }
-        if (!users.isEmpty()) {
-            parts.add("its ACLs admit " + ChangeOverFinding.listed(users));
-        }
-        return parts.isEmpty() ? "" : " (" + String.join("; ", parts) + ")";
+        return (ids.isEmpty() ? "" : ". The writers have " + ChangeOverFinding.listed(ids))
+                + (users.isEmpty()
+                        ? ""
+                        : ". The source's ACLs let " + ChangeOverFinding.listed(users) + " write there");
     }
 }
