@@ -8,10 +8,12 @@ import io.lograft.client.Lograft;
 import io.lograft.client.OffsetReset;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.InstalledPackages;
 import io.lograft.it.fixtures.Prometheus;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.model.Isolation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  * compaction.
  */
 @Tag("kafka")
-@Tag("long")
 class LogEndsTest {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -88,19 +89,24 @@ class LogEndsTest {
 
     @Test
     void eachClientReachesTheEndAndWaits() throws Exception {
-        check(List.of(IsolationLevel.READ_COMMITTED), List.of());
+        check(List.of(IsolationLevel.READ_COMMITTED), Map.of());
     }
 
-    /** Building Sarama takes a minute. */
+    /** Building Sarama and the packages takes minutes. */
     @Test
-    void alsoInAMirrorsCopyWithBothIsolationLevelsAndWithSarama() throws Exception {
+    @Tag("long")
+    void alsoInAMirrorsCopyWithBothIsolationLevelsAndWithFurtherClients() throws Exception {
         source.start(directory.resolve("source"), SETTINGS);
         LogShape.writeTransactions(source.kafkaBootstrap(), "mirrored");
         lograft("mirror", "create", "old", "--from", source.kafkaBootstrap(), "--topic", "mirrored");
         lograft("mirror", "promote", "old");
         shapes.add(new LogShape("mirrored", 4, 0L));
 
-        check(List.of(IsolationLevel.values()), ExampleClients.isBuilt("go") ? List.of(builtSarama()) : List.of());
+        Map<String, List<String>> further = new HashMap<>(installedPackages());
+        if (ExampleClients.isBuilt("go")) {
+            further.put("sarama", List.of(builtSarama()));
+        }
+        check(List.of(IsolationLevel.values()), further);
     }
 
     /** Kafka's consumers up to 2.1 use the group without a name if they have none. */
@@ -116,7 +122,7 @@ class LogEndsTest {
         assertThat(committed("")).isEmpty();
     }
 
-    private void check(List<IsolationLevel> levels, List<String> sarama) throws Exception {
+    private void check(List<IsolationLevel> levels, Map<String, List<String>> furtherClients) throws Exception {
         boolean hasPython = ExampleClients.isBuilt("python");
         boolean hasNode = ExampleClients.isBuilt("node");
         for (IsolationLevel isolation : levels) {
@@ -136,8 +142,8 @@ class LogEndsTest {
             if (hasNode) {
                 start("kafkajs", isolation, shapes, List.of("node"), READERS.resolve("read.mjs") + "");
             }
-            if (!sarama.isEmpty()) {
-                start("sarama", isolation, shapes, sarama);
+            for (Map.Entry<String, List<String>> client : furtherClients.entrySet()) {
+                start(client.getKey(), isolation, shapes, client.getValue());
             }
         }
         for (Reader reader : readers) {
@@ -269,6 +275,15 @@ class LogEndsTest {
         return Prometheus.value(
                 Prometheus.get("http://" + broker.httpAddress(1) + "/metrics"),
                 "lograft_requests_total{protocol=\"kafka\",request=\"Fetch\"}");
+    }
+
+    private Map<String, List<String>> installedPackages() throws Exception {
+        Path folder = Files.createDirectory(directory.resolve("packages"));
+        String python = InstalledPackages.python(folder);
+        InstalledPackages.node(folder);
+        Path forPython = Files.copy(READERS.resolve("with_package.py"), folder.resolve("with_package.py"));
+        Path forNode = Files.copy(READERS.resolve("with-package.mjs"), folder.resolve("with-package.mjs"));
+        return Map.of("python", List.of(python, forPython.toString()), "node", List.of("node", forNode.toString()));
     }
 
     private String builtSarama() throws Exception {
