@@ -36,6 +36,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,7 +125,7 @@ class MigrationGuideTest {
         assertThat(rest)
                 .contains("have committed here, and continue where they are: billing, mailer")
                 .doesNotContain("problem", "NOT ");
-        assertThatThrownBy(() -> write(inKafka("shop"), "forgotten")).hasMessageContaining("authorized");
+        assertThatThrownBy(() -> write(inKafka("shop"), "forgotten")).hasCauseInstanceOf(AuthorizationException.class);
         write(inLograft("shop"), "third");
         assertThat(read(inLograft("billing"))).containsExactly("third");
         assertThat(work(inLograft("billing"), "mailer")).containsExactly("third");

@@ -28,13 +28,17 @@ import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.wire.CallHeaders;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +158,27 @@ abstract class RevocationCases {
             assertThat(cluster.operator.runs("group describe pattern")).doesNotContain("pattern-later");
             cluster.put(AccessRule.allow("pattern", Operation.READ, "pattern-*"));
             assertThat(simple.next()).isEqualTo("later");
+        }
+    }
+
+    @Test
+    void aConsumerWithAPatternLearnsOfATopicThatItMaySeeButNotRead() throws Exception {
+        Path user = cluster.userWithTopic("seeing");
+        cluster.operator.runs("topic create seeing-only");
+        cluster.put(AccessRule.allow("seeing", Operation.DESCRIBE, "seeing-only"));
+        Map<String, Object> settings = cluster.kafkaSettings(user);
+        settings.putAll(Map.of("group.id", "seeing-kafka", "group.protocol", "consumer"));
+        try (Lograft client = cluster.connect(Credentials.of(user));
+                Consumer sdk = client.consumer("seeing-sdk");
+                KafkaConsumer<String, String> kafka =
+                        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            sdk.subscribe(Pattern.compile("seeing.*"));
+            kafka.subscribe(new SubscriptionPattern("seeing.*"));
+
+            assertThatThrownBy(() -> sdk.poll(Operator.WAIT)).hasMessageContaining("may not read topic:seeing-only");
+            assertThatThrownBy(() -> kafka.poll(Operator.WAIT))
+                    .isInstanceOf(TopicAuthorizationException.class)
+                    .hasMessageContaining("seeing-only");
         }
     }
 

@@ -11,6 +11,7 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
+import io.lograft.record.TransactionMarker;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
@@ -373,6 +374,18 @@ class MirrorPartitionCoreTest {
         copy.settle();
         assertThat(copy.failures).hasSize(1);
         assertThat(copy.visible()).containsOnlyKeys(0L, 1L, 3L);
+    }
+
+    @Test
+    void onlyAMarkerWithoutAProducerStandsForACompactedRecord() {
+        assertThat(readMarkerOf(-1).hasHoles()).isTrue();
+        assertThat(readMarkerOf(7).hasHoles()).isFalse();
+    }
+
+    private static MirrorSourceBatchFilter readMarkerOf(long producerId) {
+        ByteBuffer marker =
+                new TransactionMarker(producerId, (short) 0, TransactionMarker.Outcome.COMMIT, 0).toBatch(0);
+        return new MirrorSourceBatchFilter(new MirrorFetchResult.Records(marker, List.of(), 0, 1, 1), 0);
     }
 
     @ParameterizedTest

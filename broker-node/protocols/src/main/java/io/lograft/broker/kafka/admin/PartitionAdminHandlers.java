@@ -71,7 +71,8 @@ public final class PartitionAdminHandlers {
         if (isForAll) {
             cluster.image().topics().forEach(topic -> wanted.put(topic.name(), List.of()));
         } else {
-            request.topicPartitions()
+            request.topicPartitions().stream()
+                    .filter(topic -> !topic.partitions().isEmpty())
                     .forEach(topic -> wanted.computeIfAbsent(topic.topic(), name -> new ArrayList<>())
                             .addAll(topic.partitions()));
         }
@@ -86,9 +87,7 @@ public final class PartitionAdminHandlers {
                     ? together.elect(topic, possible, election)
                     : CompletableFuture.completedFuture(
                             new PartitionAdminService.Outcome(MetadataCommandReply.OK, Map.of()));
-            if (isForAll || !numbers.isEmpty()) {
-                results.add(outcome.thenApply(done -> elected(topic, numbers, done, election, isForAll)));
-            }
+            results.add(outcome.thenApply(done -> elected(topic, numbers, done, election, isForAll)));
         });
         batch.send();
         call.respondWith(

@@ -3,6 +3,7 @@ package io.lograft.broker.kafka.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -91,6 +92,27 @@ final class PartitionAdminHandlersTest {
                 .containsExactly(Errors.ELECTION_NOT_NEEDED.code(), Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         assertThat(elect(new ElectLeadersRequestData().setTopicPartitions(null)))
                 .isEmpty();
+    }
+
+    @Test
+    void aPreferredLeaderThatIsDownIsCalledSo() {
+        FuzzedMetadata metadata = broker.metadata();
+        int preferringOther = metadata.image().topic("orders").orElseThrow().partitions().stream()
+                .filter(partition -> partition.replicaIds().getFirst().equals(FuzzedBroker.OTHER))
+                .findFirst()
+                .orElseThrow()
+                .partition();
+        metadata.submit(new MetadataCommand.FenceBrokers(
+                List.of(metadata.image().brokers().get(FuzzedBroker.OTHER).ref())));
+        ElectLeadersRequestData request = new ElectLeadersRequestData();
+        request.topicPartitions()
+                .add(new ElectLeadersRequestData.TopicPartitions()
+                        .setTopic("orders")
+                        .setPartitions(List.of(preferringOther)));
+
+        assertThat(elect(request))
+                .extracting(PartitionResult::errorCode)
+                .containsExactly(Errors.PREFERRED_LEADER_NOT_AVAILABLE.code());
     }
 
     @Test
