@@ -57,7 +57,6 @@ import java.util.stream.Stream;
 public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase {
 
     private static final int PARTITIONS_MAX = 10_000;
-    private static final int CLIENT_ID_CHARS_MAX = 249;
     private static final int JOINS = 0;
     private static final int LEAVES = -1;
 
@@ -126,8 +125,9 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                 .orElse("");
         GrpcUnaryResponder.serve(client, () -> {
             QueueServiceCodec.checkCount("topics", request.getTopicsCount(), PARTITIONS_MAX);
-            if (request.getClientId().length() > CLIENT_ID_CHARS_MAX) {
-                throw new IllegalArgumentException("client_id has more than " + CLIENT_ID_CHARS_MAX + " characters");
+            if (request.getClientId().length() > GroupMemberIdentity.CLIENT_ID_LENGTH_MAX) {
+                throw new IllegalArgumentException(
+                        "client_id has more than " + GroupMemberIdentity.CLIENT_ID_LENGTH_MAX + " characters");
             }
             return groups.heartbeat(
                             QueueServiceCodec.queue(request.getQueue()),
