@@ -383,8 +383,9 @@ class MirrorPartitionCoreTest {
     }
 
     private static MirrorSourceBatchFilter readMarkerOf(long producerId) {
-        ByteBuffer marker =
-                new TransactionMarker(producerId, (short) 0, TransactionMarker.Outcome.COMMIT, 0).toBatch(0);
+        ByteBuffer marker = new TransactionMarker(
+                        producerId, (short) Math.min(0, producerId), TransactionMarker.Outcome.COMMIT, 0)
+                .toBatch(0);
         return new MirrorSourceBatchFilter(new MirrorFetchResult.Records(marker, List.of(), 0, 1, 1), 0);
     }
 
