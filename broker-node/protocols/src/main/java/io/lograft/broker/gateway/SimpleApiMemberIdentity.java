@@ -1,7 +1,6 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.RenewableCaller;
-import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.transport.GrpcCallerContext;
 import java.util.Optional;
 
@@ -14,11 +13,14 @@ import java.util.Optional;
  */
 record SimpleApiMemberIdentity(Optional<RenewableCaller> user, String clientId) {
     private static final String UNNAMED = "simple-api";
+    /** Coordinators refuse longer ids, but the header has no limit. */
+    private static final int CLIENT_ID_CHARS_MAX = 249;
 
     static final SimpleApiMemberIdentity UNKNOWN = new SimpleApiMemberIdentity(Optional.empty(), "");
 
     SimpleApiMemberIdentity {
-        clientId = clientId.isEmpty() ? UNNAMED : GroupMemberIdentity.shortened(clientId);
+        clientId =
+                clientId.isEmpty() ? UNNAMED : clientId.substring(0, Math.min(clientId.length(), CLIENT_ID_CHARS_MAX));
     }
 
     /** Returns the caller of the current gRPC call. Must run on the thread that receives the call's messages. */
