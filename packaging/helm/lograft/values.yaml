@@ -120,7 +120,7 @@ external:
 
 # Topics, queues, subjects, roles, ACLs and quotas, in the format of "lograft apply". A job applies them after each change.
 # Give the file's content as a map, or as text: --set-file declare=cluster.yaml
-declare: ""
+declare: null
 declareOptions:
   # Also remove what the declaration owns and does not list, except topics.
   prune: false

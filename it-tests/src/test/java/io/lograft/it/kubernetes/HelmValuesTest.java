@@ -59,6 +59,8 @@ class HelmValuesTest {
             {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
             {declare: {topics: [{name: 1.10}]}}                        | name
             {declare: {roles: [{name: a, members: [no]}]}}             | members
+            {declare: {settings: {balance.mode: off}}}                 | balance.mode
+            {declare: {topics: [{name: t, config: {retention.ms: 9223372036854775807}}]}} | retention.ms
             {declareOptions: {deleteTopics: true}}                     | needs declareOptions.prune
             {remoteStorage: {url: history}}                            | url
             {remoteStorage: {secret: s3}}                              | no effect without remoteStorage.url
