@@ -8,6 +8,8 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Access;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.metadata.access.UnmatchedAccessFinder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +66,18 @@ abstract class SecuritySubcommand implements Callable<Integer> {
     final void add(List<? extends AccessEntry> entries) {
         access().alter(entries, List.of());
         report("added", entries);
+        warnings(entries).forEach(warning -> CliContext.of(spec).err().println("warning: " + warning));
+    }
+
+    /** A user who may set quotas need not be allowed to see the roles. */
+    private List<String> warnings(List<? extends AccessEntry> added) {
+        try {
+            return new UnmatchedAccessFinder(access().currentEntries()).warnings(added);
+        } catch (LograftException refused) {
+            return refused.code().isDenial()
+                    ? List.of()
+                    : List.of("the change is made, but its names were not checked: " + refused.reason());
+        }
     }
 
     /**

@@ -39,6 +39,9 @@ import java.util.stream.Collectors;
  * versions, and must reach the same result.
  */
 public final class AccessEntryValidator {
+    /** Every broker keeps all entries in memory, and sorts them again after each change. */
+    public static final int ENTRIES_MAX = 50_000;
+
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]+");
     private static final Pattern BROKER_NAME = Pattern.compile("broker-[0-9]+");
 
@@ -52,6 +55,15 @@ public final class AccessEntryValidator {
         Optional<String> fault = entry instanceof AccessRule rule && !rule.isDeny() ? grantFault(rule) : fault(entry);
         return fault.map(why -> new Failure(ErrorCode.INVALID_REQUEST, sentence(entry, why)))
                 .or(() -> refusalBeforeUpgrade(entry, metadataVersion));
+    }
+
+    /** Returns why a cluster cannot have so many entries, or empty if it can. */
+    public static Optional<Failure> refusalOfCount(long count) {
+        return faultIf(
+                        count > ENTRIES_MAX,
+                        "a cluster has at most " + ENTRIES_MAX
+                                + " ACLs, passwords, role members, blocked users and quotas; use prefixes and roles to need fewer")
+                .map(why -> new Failure(ErrorCode.POLICY_VIOLATION, why));
     }
 
     /** Refuses a subnet or a group while the cluster may have, or go back to, a broker that would ignore it. */
@@ -99,6 +111,7 @@ public final class AccessEntryValidator {
             case RoleMember member ->
                 prefixFault(member.role(), Names.ROLE)
                         .or(() -> prefixFault(member.user(), Names.USER))
+                        .or(() -> roleFault(member.user()))
                         .or(() -> member.group().flatMap(AccessEntryValidator::groupFault));
             case BlockedUser block -> prefixFault(block.user(), Names.USER).or(() -> notAUserFault(block.user()));
             case Quota quota -> quotaFault(quota.owner().user());
@@ -126,7 +139,7 @@ public final class AccessEntryValidator {
         boolean isNameless =
                 List.of(Names.USER, Names.ROLE, Names.ROLE + Names.ANY).contains(principal);
         return faultIf(!isKnownType || isNameless, "a principal is User:NAME, User:* or Role:NAME")
-                .or(() -> notAUserFault(Names.user(principal)))
+                .or(() -> principal.startsWith(Names.USER) ? notAUserFault(Names.user(principal)) : Optional.empty())
                 .or(() -> brokerFault(Names.user(principal)));
     }
 
@@ -182,8 +195,13 @@ public final class AccessEntryValidator {
 
     private static Optional<String> notAUserFault(String user) {
         return faultIf(
-                user.startsWith(Names.GROUP),
-                "a group can only be the member of a role, as in: lograft security role add ROLE " + user);
+                        user.startsWith(Names.GROUP),
+                        "a group can only be the member of a role, as in: lograft security role add ROLE " + user)
+                .or(() -> roleFault(user));
+    }
+
+    private static Optional<String> roleFault(String user) {
+        return faultIf(user.startsWith(Names.ROLE), "only an ACL can name a role; name the role's users instead");
     }
 
     private static Optional<String> brokerFault(String user) {

@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
+import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -19,9 +20,6 @@ import java.util.TreeMap;
  * command is idempotent.
  */
 final class AlterAccessHandler {
-    /** Every broker keeps all entries in memory, and sorts them again after each change. */
-    static final int ENTRIES_MAX = 50_000;
-
     private AlterAccessHandler() {}
 
     static MetadataCommandResult decide(ClusterImage image, MetadataCommand.AlterAccess command) {
@@ -52,12 +50,8 @@ final class AlterAccessHandler {
         long added = records.keySet().stream()
                 .filter(key -> !present.containsKey(key))
                 .count();
-        if (present.size() + added > ENTRIES_MAX) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.POLICY_VIOLATION,
-                    "a cluster has at most " + ENTRIES_MAX
-                            + " ACLs, passwords, role members, blocked users and quotas; use prefixes and roles to need fewer");
-        }
-        return new MetadataCommandResult(List.copyOf(records.values()), MetadataCommandReply.OK);
+        return AccessEntryValidator.refusalOfCount(present.size() + added)
+                .map(failure -> MetadataCommandResult.refused(failure.code(), failure.message()))
+                .orElseGet(() -> new MetadataCommandResult(List.copyOf(records.values()), MetadataCommandReply.OK));
     }
 }

@@ -8,6 +8,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
+import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -52,7 +53,7 @@ class AlterAccessHandlerTest {
     @Test
     void entriesAreLimited() {
         alter(
-                IntStream.range(0, AlterAccessHandler.ENTRIES_MAX)
+                IntStream.range(0, AccessEntryValidator.ENTRIES_MAX)
                         .<AccessEntry>mapToObj(number -> new BlockedUser("u" + number))
                         .toList(),
                 List.of());
