@@ -161,6 +161,19 @@ public final class Admin implements QueueTopics {
         topics.validateCreateTopic(topic);
     }
 
+    /**
+     * Creates up to 1,000 topics with up to 10,000 partitions in one request, and returns the outcome of each. If a
+     * response is lost, a topic that this call has created may be reported as {@code TOPIC_ALREADY_EXISTS}.
+     */
+    public List<TopicCreationResult> createTopics(Collection<NewTopic> newTopics) {
+        return topics.createTopics(newTopics, false);
+    }
+
+    /** Returns what {@link #createTopics} would return, and creates nothing. */
+    public List<TopicCreationResult> validateCreateTopics(Collection<NewTopic> newTopics) {
+        return topics.createTopics(newTopics, true);
+    }
+
     /** Throws as {@link #alterTopic} would, but changes nothing. */
     public void validateAlterTopic(String name, Map<String, String> set, Collection<String> remove) {
         topics.validateAlterTopic(name, set, remove);

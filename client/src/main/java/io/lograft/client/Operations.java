@@ -329,6 +329,14 @@ public final class Operations {
         return settings(DescribeSettingsRequest.newBuilder().setTopic(topic));
     }
 
+    /**
+     * Returns the own settings of these topics, and what topics inherit at each broker. Brokers up to version 0.7.0
+     * refuse it with {@code UNSUPPORTED_VERSION}.
+     */
+    public TopicSettingsDescription describeTopicSettings(Collection<String> topics) {
+        return new TopicSettingsCalls(calls).describe(List.copyOf(topics));
+    }
+
     /** Returns all settings of a running broker, ordered by name. */
     public List<Setting> brokerSettings(int brokerId) {
         return settings(DescribeSettingsRequest.newBuilder().setBrokerId(brokerId));

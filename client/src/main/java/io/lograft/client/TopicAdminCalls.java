@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Builds and sends the requests of {@link Admin} about topics. Thread-safe. */
@@ -142,6 +143,17 @@ final class TopicAdminCalls {
                         .build(),
                 reply -> AdminProtoConverter.firstFailure(reply.getResultsList()));
         join(calls.call(rpc, reply -> null));
+    }
+
+    List<TopicCreationResult> createTopics(Collection<NewTopic> topics, boolean isValidateOnly) {
+        CreateTopicsRequest.Builder request = CreateTopicsRequest.newBuilder().setValidateOnly(isValidateOnly);
+        topics.forEach(topic -> request.mergeFrom(AdminProtoConverter.creation(topic)));
+        return calls.callAndWait(AdminServiceGrpc.getCreateTopicsMethod(), request.build()).getResultsList().stream()
+                .map(result -> new TopicCreationResult(
+                        result.getName(),
+                        result.hasFailure() ? Optional.of(ErrorCodes.read(result.getFailure())) : Optional.empty(),
+                        result.getWarning()))
+                .toList();
     }
 
     TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {

@@ -22,6 +22,8 @@ import java.util.SortedMap;
  * @param topics the topics that the queue has started to consume
  * @param deadLetterTopicNeeds the settings that the dead-letter topic would need in order to keep its records as
  *     reliably as the queue's own topics do
+ * @param areDeadLettersDenied true if the user who chose the dead-letter topic has lost a right that the letters need.
+ *     They wait until another user chooses that topic again
  */
 public record QueueDescription(
         String name,
@@ -31,7 +33,20 @@ public record QueueDescription(
         List<String> topics,
         List<Worker> workers,
         List<Progress> partitions,
-        SortedMap<String, String> deadLetterTopicNeeds) {
+        SortedMap<String, String> deadLetterTopicNeeds,
+        boolean areDeadLettersDenied) {
+    public QueueDescription(
+            String name,
+            String state,
+            int coordinator,
+            SortedMap<String, String> settings,
+            List<String> topics,
+            List<Worker> workers,
+            List<Progress> partitions,
+            SortedMap<String, String> deadLetterTopicNeeds) {
+        this(name, state, coordinator, settings, topics, workers, partitions, deadLetterTopicNeeds, false);
+    }
+
     public QueueDescription(
             String name,
             String state,

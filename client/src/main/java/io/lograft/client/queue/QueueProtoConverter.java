@@ -29,7 +29,8 @@ final class QueueProtoConverter {
                         .entrySet().stream()
                                 .map(report -> progress(report.getKey(), report.getValue()))
                                 .toList(),
-                Collections.unmodifiableSortedMap(new TreeMap<>(queue.getDeadLetterTopicNeedsMap())));
+                Collections.unmodifiableSortedMap(new TreeMap<>(queue.getDeadLetterTopicNeedsMap())),
+                queue.getDeadLettersDenied());
     }
 
     private static QueueDescription.Worker worker(DescribeQueueResponse.Member member) {

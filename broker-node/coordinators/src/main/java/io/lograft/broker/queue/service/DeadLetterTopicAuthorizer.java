@@ -3,6 +3,7 @@ package io.lograft.broker.queue.service;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.AclEvaluator;
+import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.service.SettingChange;
@@ -100,6 +101,17 @@ public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, Queue
     private static boolean mayKeepCopying(Caller user, Collection<String> sources, String name) {
         CallerIdentity stored = user.storedIdentity();
         return sources.stream().allMatch(topic -> user.authorizer().mayKeepCopying(stored, topic, name));
+    }
+
+    /** Returns true if the user who chose a queue's dead-letter topic may no longer copy from one of these topics. */
+    public static boolean isChooserDenied(BrokerAuthorizer authorizer, String queue, Collection<String> sources) {
+        Map<String, String> settings = authorizer.image().settings(SettingsOwner.group(queue));
+        String chooser = settings.getOrDefault(CHOOSER_KEY, "");
+        String name = settings.getOrDefault(TOPIC_KEY, "");
+        return !chooser.isEmpty()
+                && !name.isEmpty()
+                && !sources.stream()
+                        .allMatch(topic -> authorizer.mayKeepCopying(CallerIdentity.parse(chooser), topic, name));
     }
 
     /** Stores who chose the dead-letter topic, unless the choice needed no permission. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
@@ -39,6 +40,8 @@ import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
 import io.lograft.proto.v1.DescribeSettingsResponse;
+import io.lograft.proto.v1.DescribeTopicSettingsRequest;
+import io.lograft.proto.v1.DescribeTopicSettingsResponse;
 import io.lograft.proto.v1.GiveUpRangeRequest;
 import io.lograft.proto.v1.GiveUpRangeResponse;
 import io.lograft.proto.v1.LeaderLoad;
@@ -58,6 +61,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -217,6 +221,17 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setValue(setting.text())
                 .setSource(setting.origin()));
         return response.build();
+    }
+
+    @Override
+    public void describeTopicSettings(
+            DescribeTopicSettingsRequest request, StreamObserver<DescribeTopicSettingsResponse> client) {
+        Optional<Caller> caller = GrpcCallerContext.current();
+        TopicSettingsDescriber describer = new TopicSettingsDescriber(state, local.settings(), peers);
+        GrpcUnaryResponder.respondLater(
+                client,
+                CompletableFuture.supplyAsync(() -> describer.describe(caller, request), worker)
+                        .thenCompose(Function.identity()));
     }
 
     @Override

@@ -157,7 +157,16 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void describeQueue(DescribeQueueRequest request, StreamObserver<DescribeQueueResponse> client) {
-        GrpcUnaryResponder.serve(client, () -> administration.describe(request.getQueue()));
+        Optional<Caller> caller = GrpcCallerContext.current();
+        GrpcUnaryResponder.serve(
+                client,
+                () -> administration
+                        .describe(request.getQueue())
+                        .thenApply(queue -> queue.toBuilder()
+                                .setDeadLettersDenied(caller.stream()
+                                        .anyMatch(who -> DeadLetterTopicAuthorizer.isChooserDenied(
+                                                who.authorizer(), request.getQueue(), queue.getTopicsList())))
+                                .build()));
     }
 
     @Override
