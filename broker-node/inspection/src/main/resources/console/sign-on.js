@@ -1,9 +1,11 @@
 // Single sign-on: OAuth's authorization code flow with PKCE. The browser gets an access token from the issuer, and signs in
-// with it as with a pasted one. A tab keeps the refresh token, and renews the broker's session before the token expires.
+// with it as with a pasted one, or else with the ID token and the secret behind its nonce. A tab keeps the refresh token, and
+// renews the broker's session before the token expires.
 
-/** @typedef {{ state: string, verifier: string, page: string }} Departure */
-/** @typedef {{ user: string, refreshToken: string, idToken: string, dueMs: number }} Renewal */
-/** @typedef {{ access_token: string, refresh_token?: string, id_token?: string, expires_in?: number }} Tokens */
+/** @typedef {{ state: string, verifier: string, nonceSecret: string, page: string }} Departure */
+/** @typedef {{ user: string, refreshToken: string, idToken: string, nonceSecret: string, dueMs: number }} Renewal */
+/** @typedef {{ access_token: string, refresh_token?: string, id_token?: string, expires_in?: number }} Grant */
+/** @typedef {Grant & { usesIdToken: boolean }} Tokens */
 /** @typedef {{ authorization_endpoint: string, token_endpoint: string, end_session_endpoint?: string }} Endpoints */
 
 /** The keys in a tab's storage. */
@@ -43,10 +45,9 @@ export async function issuerSettings() {
 export async function leaveForIssuer(params) {
   const { settings, endpoints } = await issuer();
   /** @type {Departure} */
-  const departure = { state: randomText(), verifier: randomText(), page: location.hash };
+  const departure = { state: randomText(), verifier: randomText(), nonceSecret: randomText(), page: location.hash };
   sessionStorage.setItem(DEPARTURE, JSON.stringify(departure));
   sessionStorage.setItem(LAST_TRY, String(Date.now()));
-  const challenge = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(departure.verifier));
   go(endpoints.authorization_endpoint, {
     ...params,
     response_type: "code",
@@ -54,7 +55,8 @@ export async function leaveForIssuer(params) {
     redirect_uri: home(),
     scope: settings.scope,
     state: departure.state,
-    code_challenge: base64Url(new Uint8Array(challenge)),
+    nonce: await hashOf(departure.nonceSecret),
+    code_challenge: await hashOf(departure.verifier),
     code_challenge_method: "S256",
   });
 }
@@ -83,11 +85,11 @@ export async function finishSignOn() {
     redirect_uri: home(),
     code_verifier: departure.verifier,
   });
-  await beginSession(tokens);
+  await beginSession(tokens, departure.nonceSecret);
   /** @type {CurrentUser} */
   const { user } = await (await request("api/access")).json();
   localStorage.setItem(USER, user);
-  keep({ user, refreshToken: "", idToken: "", dueMs: 0 }, tokens);
+  keep({ user, refreshToken: "", idToken: "", nonceSecret: departure.nonceSecret, dueMs: 0 }, tokens);
 }
 
 /** Renews the session if its token is about to expire. A page that nobody looks at asks nothing, so its session ends. */
@@ -143,10 +145,19 @@ function keep(before, tokens) {
     user: before.user,
     refreshToken: tokens.refresh_token ?? before.refreshToken,
     idToken: tokens.id_token ?? before.idToken,
-    dueMs: Date.now() + (tokens.expires_in ?? LIFE_SECONDS_IF_UNKNOWN) * 1000 * RENEWED_AFTER_SHARE,
+    nonceSecret: before.nonceSecret,
+    dueMs: Date.now() + lifeSeconds(tokens) * 1000 * RENEWED_AFTER_SHARE,
   };
   sessionStorage.setItem(RENEWAL, JSON.stringify(next));
   return next;
+}
+
+/** The issuer tells only the access token's life, and an ID token may end earlier. @param {Tokens} tokens */
+function lifeSeconds({ expires_in = LIFE_SECONDS_IF_UNKNOWN, id_token, usesIdToken }) {
+  if (!usesIdToken || !id_token) return expires_in;
+  /** @type {{ exp: number, iat: number }} */
+  const { exp, iat } = JSON.parse(atob(id_token.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
+  return Math.min(expires_in, exp - iat || expires_in);
 }
 
 /** A refresh token may be good for one use, so concurrent requests share a renewal. */
@@ -167,7 +178,7 @@ async function renewOnce() {
     const tokens = await tokensFor({ grant_type: "refresh_token", refresh_token: kept.refreshToken });
     if (!renewal()) return false;
     kept = keep(kept, tokens);
-    await beginSession(tokens);
+    await beginSession(tokens, kept.nonceSecret);
     if (renewal()) return true;
     // The user has signed out in another tab meanwhile.
     await request("api/sign-out", { method: "POST" });
@@ -180,16 +191,29 @@ async function renewOnce() {
   }
 }
 
-/** @param {Tokens} tokens */
-function beginSession(tokens) {
-  return request("api/sign-in", { method: "POST", headers: { authorization: `Bearer ${tokens.access_token}` } });
+/** @param {Tokens} tokens @param {string} nonceSecret */
+function beginSession({ access_token, id_token, usesIdToken }, nonceSecret) {
+  if (usesIdToken && !id_token)
+    throw new Refusal("The issuer has sent no ID token. Add openid to console.oidc.scopes.");
+  const headers = { authorization: `Bearer ${usesIdToken ? id_token : access_token}` };
+  return usesIdToken
+    ? request("api/sign-in-by-id-token", { method: "POST", headers, body: new URLSearchParams({ nonceSecret }) })
+    : request("api/sign-in", { method: "POST", headers });
 }
 
-/** @param {Record<string, string>} grant @returns {Promise<Tokens>} */
+/** Entra ID refuses a renewal without the scopes. @param {Record<string, string>} grant @returns {Promise<Tokens>} */
 async function tokensFor(grant) {
   const { settings, endpoints } = await issuer();
-  const body = new URLSearchParams({ ...grant, client_id: settings.clientId });
-  return (await request(endpoints.token_endpoint, { method: "POST", body })).json();
+  const body = new URLSearchParams({ ...grant, client_id: settings.clientId, scope: settings.scope });
+  /** @type {Grant} */
+  const granted = await (await request(endpoints.token_endpoint, { method: "POST", body })).json();
+  if (!settings.usesIdToken && granted.access_token.split(".").length === 5) {
+    throw new Refusal(
+      "The issuer's access token is encrypted. Name an audience in console.oidc.authorization.endpoint.url, " +
+        "or set console.oidc.id.token.enable=true.",
+    );
+  }
+  return { ...granted, usesIdToken: settings.usesIdToken };
 }
 
 /** @returns {Promise<{ settings: ConsoleSignOn, endpoints: Endpoints }>} */
@@ -222,6 +246,9 @@ async function request(url, options = {}) {
   if (answer.ok) return answer;
   const text = await answer.text();
   const message = isOfBroker ? text : `${url} answers with status ${answer.status}: ${text.slice(0, 300)}`;
+  if (!isOfBroker && text.includes("client_secret")) {
+    throw new Refusal(`${message} The console has no secret, so it needs a provider that allows public clients.`);
+  }
   throw [400, 401, 403].includes(answer.status) ? new Refusal(message) : new Error(message);
 }
 
@@ -236,6 +263,11 @@ function go(endpoint, params) {
 /** The console's address without a page, which the issuer must know as a redirect URI. */
 function home() {
   return new URL(".", location.href).href;
+}
+
+/** @param {string} text */
+async function hashOf(text) {
+  return base64Url(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text))));
 }
 
 function randomText() {

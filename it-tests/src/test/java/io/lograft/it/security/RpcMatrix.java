@@ -107,6 +107,7 @@ abstract class RpcMatrix {
             GiveUpRange | alter cluster | topic: "__consumer_offsets"
             DescribeSettings | describe-configs matrix | topic: "matrix"
             DescribeSettings | describe-configs cluster | broker_id: 1
+            DescribeTopicSettings | describe-configs matrix | topics: "matrix" include_brokers: true | retention.ms
             AlterBrokerSettings | alter-configs cluster
             DescribeQuorum DescribeFencing DescribeLogDirectories ListEvents ListProblems | describe cluster
             DescribeAccess ExplainAccess DescribeSecurity | describe cluster
@@ -115,7 +116,7 @@ abstract class RpcMatrix {
             DescribeBalance | describe cluster
             RebalanceCluster | alter cluster | validate_only: true
             SetMaintenance RetireBroker | alter cluster | broker_id: 99
-            ReportDisks | brokers
+            ReportDisks UseConsoleSession | brokers
             ListClients DescribeHealth DescribeRestListener | describe cluster
             HoldProbeTopic | describe cluster, write __lograft_probe*, read __lograft_probe*
             DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt

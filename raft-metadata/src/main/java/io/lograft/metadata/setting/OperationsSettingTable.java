@@ -66,6 +66,9 @@ public final class OperationsSettingTable {
             .described("The files with which the broker signs in at the schema registry. Each is optional: ca.crt, user"
                     + " and password, token, tls.crt and tls.key.");
 
+    public static final Setting<String> CONSOLE_CONTACT = ROWS.broker("console.contact", text("a name or an address"))
+            .described("Whom the console tells a user to ask for a missing right, such as \"the platform team\".");
+
     public static final Setting<String> CONSOLE_HOSTS = ROWS.broker(
                     "console.allowed.hosts", list("host names without ports, several with commas, or *"))
             .described("Further names under which browsers may open the console without TLS. Other public names are"

@@ -1,5 +1,6 @@
 package io.lograft.metadata.setting;
 
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.list;
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
 import static io.lograft.metadata.setting.AllowedSettingValues.text;
@@ -68,6 +69,18 @@ public final class SecuritySettingTable {
             .byDefault("sub")
             .described("The claim of a token that names the user.");
 
+    public static final Setting<String> TOKEN_USER_FALLBACK = ROWS.broker(
+                    "sasl.oauthbearer.fallback.sub.claim.name", text("the name of a claim"))
+            .described(
+                    "The claim that names the user if a token lacks sasl.oauthbearer.sub.claim.name, as the token of an"
+                            + " application may.");
+
+    public static final Setting<String> TOKEN_USER_FALLBACK_PREFIX = ROWS.broker(
+                    "sasl.oauthbearer.fallback.sub.prefix", text("a text, such as app-"))
+            .described(
+                    "Stands before each name from the fallback claim. No other token may have a name that begins with"
+                            + " it, so a person cannot pose as an application.");
+
     public static final Setting<String> TOKEN_GROUPS = ROWS.broker(
                     "sasl.oauthbearer.groups.claim.name",
                     text("the name of a claim, or a path such as realm_access.roles"))
@@ -83,6 +96,12 @@ public final class SecuritySettingTable {
                     "console.oidc.scopes", list("scopes, several with commas"))
             .byDefault("openid,profile")
             .described("The scopes that the console asks for. Some issuers renew a token only with offline_access.");
+
+    public static final Setting<Boolean> CONSOLE_USES_ID_TOKEN = ROWS.broker("console.oidc.id.token.enable", flag())
+            .byDefault(false)
+            .described(
+                    "If true, the console signs in with the issuer's ID token instead of its access token. Nothing else"
+                            + " accepts that token.");
 
     public static final Setting<String> CONSOLE_AUTHORIZATION_URL = ROWS.broker(
                     "console.oidc.authorization.endpoint.url", text("https://…, or http://localhost…"))

@@ -14,6 +14,7 @@ import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.schema.records.TopicSchemaIdScanner;
 import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -73,6 +74,10 @@ final class EmbeddedClientWiring {
                         config.operations().consoleHosts(),
                         config.operations().takesRemoteChanges()),
                 config.security().consoleSignOn(),
+                parts.settings()
+                        .atStart()
+                        .find(OperationsSettingTable.CONSOLE_CONTACT)
+                        .orElse("an administrator"),
                 security.httpAuthenticator(),
                 clients,
                 readBudget,

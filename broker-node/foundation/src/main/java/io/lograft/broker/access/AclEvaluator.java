@@ -259,6 +259,11 @@ public final class AclEvaluator {
         return rule.operation().implies(operation) && !isWithheld;
     }
 
+    /** Returns the ACLs that apply to this caller from some host, also those of the built-in roles. */
+    public List<AccessRule> rulesOf(CallerIdentity who) {
+        return allRules().filter(rule -> isFor(rule, who)).toList();
+    }
+
     Stream<AccessRule> allRules() {
         return rules.values().stream().flatMap(List::stream);
     }

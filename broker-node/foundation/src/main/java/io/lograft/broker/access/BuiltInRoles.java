@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The ACLs of the predefined roles admin, operator and viewer. Stored ACLs for these roles apply in addition. */
-final class BuiltInRoles {
+public final class BuiltInRoles {
     static final String OPERATOR = "Role:operator";
 
     private static final String ADMIN = "Role:admin";
@@ -15,7 +15,7 @@ final class BuiltInRoles {
     private static final List<String> EVERYTHING =
             List.of("cluster", "topic:*", "group:*", "transactional-id:*", "subject:*");
 
-    static final List<AccessRule> RULES = Stream.of(
+    public static final List<AccessRule> RULES = Stream.of(
                     onEverything(ADMIN, Operation.ALL),
                     onEverything(
                             OPERATOR, Operation.CREATE, Operation.DELETE, Operation.ALTER, Operation.ALTER_CONFIGS),

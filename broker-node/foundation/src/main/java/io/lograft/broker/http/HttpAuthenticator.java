@@ -6,13 +6,11 @@ import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.CredentialAuthenticator;
-import io.lograft.model.BrokerId;
-import java.util.Comparator;
-import java.util.Map;
+import io.lograft.broker.access.login.IdTokenCheck;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -20,25 +18,21 @@ import java.util.stream.Stream;
  * certificate. Blocks while a password is checked. Failures are {@link RequestFailedException}s. Thread-safe.
  */
 public final class HttpAuthenticator {
-    private static final long SESSION_MS = 12 * 3_600_000;
-    private static final int SESSIONS_PER_USER_MAX = 32;
     private static final String COOKIE_ATTRIBUTES = "; Path=/; Secure; HttpOnly; SameSite=Strict";
-
-    private record Session(CallerIdentity who, long untilMs) {}
 
     private final CredentialAuthenticator credentialAuth;
     private final BrokerAuthorizer authorizer;
     private final Optional<BrokerCertificates> certificates;
-    private final String cookieStart;
-    private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+    private final ConsoleSessions sessions;
 
-    /** The cookie is named after the broker, as browsers send it to all ports of a host. */
     public HttpAuthenticator(
-            BrokerId self, CredentialAuthenticator credentialAuth, Optional<BrokerCertificates> certificates) {
+            ConsoleSessions sessions,
+            CredentialAuthenticator credentialAuth,
+            Optional<BrokerCertificates> certificates) {
+        this.sessions = sessions;
         this.credentialAuth = credentialAuth;
         this.authorizer = credentialAuth.authorizer();
         this.certificates = certificates;
-        this.cookieStart = "__Host-lograft-" + self + "=";
     }
 
     public boolean isEnforcing() {
@@ -58,10 +52,13 @@ public final class HttpAuthenticator {
     }
 
     private CallerIdentity authenticate(String protocol, WebRequest request, Optional<String> cookie) {
+        return admit(protocol, request, () -> identify(request, cookie));
+    }
+
+    private CallerIdentity admit(
+            String protocol, WebRequest request, Supplier<CompletableFuture<CallerIdentity>> steps) {
         try {
-            return credentialAuth
-                    .admit(protocol, request.link().host(), () -> identify(request, cookie))
-                    .join();
+            return credentialAuth.admit(protocol, request.link().host(), steps).join();
         } catch (CompletionException failed) {
             throw new RequestFailedException(RequestFailedException.in(failed));
         }
@@ -74,58 +71,51 @@ public final class HttpAuthenticator {
             return credentialAuth.byHeader(header, link.isEncrypted(), link.host());
         }
         return CompletableFuture.completedFuture(link.session()
-                .map(tls -> cookie.map(sessions::get)
-                        .filter(this::isUnexpired)
-                        .map(session -> session.who().at(link.host()))
+                .map(tls -> cookie.flatMap(sessions::find)
+                        .map(who -> who.at(link.host()))
                         .orElseGet(() -> certificates.orElseThrow().identify(tls, link.host())))
                 .orElse(CallerIdentity.anonymous(link.host())));
     }
 
-    /**
-     * Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each
-     * time. A new token renews the same user's session under its cookie, which other requests may be carrying just now.
-     */
+    /** Returns the Set-Cookie header for the password or token that the request has shown. A certificate is shown each time. */
     public String beginSession(WebRequest request, CallerIdentity who) {
         if (who.isAnonymous() || request.header("Authorization").isEmpty()) {
             throw RequestFailedException.unauthenticated("signing in needs a password or a token, over https");
         }
-        long wallMs = authorizer.clock().wallMs();
-        sessions.values()
-                .removeIf(session -> !isUnexpired(session) || session.who().expiresMs() <= wallMs);
-        Optional<String> former = cookie(request);
-        String key =
-                former.filter(known -> renews(who, sessions.get(known))).orElseGet(CredentialAuthenticator::randomText);
-        former.filter(replaced -> !replaced.equals(key)).ifPresent(sessions::remove);
-        sessions.entrySet().stream()
-                .filter(each -> !each.getKey().equals(key)
-                        && each.getValue().who().name().equals(who.name()))
-                .sorted(Comparator.comparingLong(each -> -each.getValue().untilMs()))
-                .skip(SESSIONS_PER_USER_MAX - 1)
-                .forEach(oldest -> sessions.remove(oldest.getKey()));
-        sessions.put(key, new Session(who, authorizer.clock().nowMs() + SESSION_MS));
-        return cookieStart + key + COOKIE_ATTRIBUTES;
+        return cookieStart() + sessions.signIn(cookie(request), who) + COOKIE_ATTRIBUTES;
     }
 
-    /** A session that has ended, as by a changed password, must not come back for someone who has copied its cookie. */
-    private boolean renews(CallerIdentity who, Session former) {
-        return former != null
-                && who.proof() == CallerIdentity.Proof.TOKEN
-                && former.who().proof() == CallerIdentity.Proof.TOKEN
-                && former.who().name().equals(who.name())
-                && authorizer.checkCredentials(former.who()).isEmpty();
+    /**
+     * Like {@link #beginSession}, for a request whose bearer token is an OpenID Connect ID token. No other request accepts
+     * such a token.
+     *
+     * @param nonceSecret the text from which the browser has made the token's nonce
+     */
+    public String beginSessionByIdToken(WebRequest request, String clientId, String nonceSecret) {
+        String token = request.header("Authorization").orElse("").replaceFirst("(?i)^Bearer +", "");
+        Optional<String> renewedUser =
+                cookie(request).flatMap(sessions::findRenewable).map(CallerIdentity::name);
+        IdTokenCheck check = new IdTokenCheck(clientId, nonceSecret, renewedUser);
+        WebRequest.Link link = request.link();
+        return beginSession(
+                request,
+                admit("http", request, () -> credentialAuth.byIdToken(token, check, link.isEncrypted(), link.host())));
     }
 
     /** Returns the Set-Cookie header that removes the cookie. */
     public String endSession(WebRequest request) {
-        cookie(request).ifPresent(sessions::remove);
-        return cookieStart + "; Max-Age=0" + COOKIE_ATTRIBUTES;
+        cookie(request).ifPresent(sessions::end);
+        return cookieStart() + "; Max-Age=0" + COOKIE_ATTRIBUTES;
     }
 
-    private boolean isUnexpired(Session session) {
-        return authorizer.clock().nowMs() < session.untilMs();
+    /** The cookie is named after the cluster, as browsers send it to all ports of a host. */
+    private String cookieStart() {
+        return "__Host-lograft-"
+                + Integer.toHexString(authorizer.image().clusterId().hashCode()) + "=";
     }
 
     private Optional<String> cookie(WebRequest request) {
+        String cookieStart = cookieStart();
         return request.values("Cookie").stream()
                 .flatMap(line -> Stream.of(line.split("; *", -1)))
                 .filter(pair -> pair.startsWith(cookieStart))

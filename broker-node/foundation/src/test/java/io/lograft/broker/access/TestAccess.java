@@ -3,8 +3,12 @@ package io.lograft.broker.access;
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -12,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -54,6 +59,19 @@ public final class TestAccess implements Clock {
         TopicId id = new TopicId(1, image.index() + 1);
         apply(List.of(new MetadataRecord.TopicRecord(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
         return id;
+    }
+
+    /** Forms a cluster that has this one live broker. */
+    public void startBroker(BrokerId id) {
+        decide(new MetadataCommand.FormCluster("cluster", 1));
+        decide(new MetadataCommand.RegisterBroker(
+                id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        decide(new MetadataCommand.UnfenceBroker(image.brokers().get(id).ref(), List.of()));
+    }
+
+    private void decide(MetadataCommand command) {
+        apply(MetadataCommandDispatcher.decide(image, image.index() + 1, command)
+                .records());
     }
 
     public void raiseMetadataVersion(int version) {

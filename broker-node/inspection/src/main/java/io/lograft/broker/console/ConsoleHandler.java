@@ -57,15 +57,22 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
      *
      * @param user empty if anonymous
      * @param groups those of the user's token
+     * @param contact whom to ask for a missing right
      */
     record CurrentUser(
-            boolean mayChange, boolean maySeeCluster, String user, List<String> groups, List<String> roles) {}
+            boolean mayChange,
+            boolean maySeeCluster,
+            String user,
+            List<String> groups,
+            List<String> roles,
+            String contact) {}
 
     /** The ways to sign in beside a password and a pasted token. */
     record SignInOptions(Optional<ConsoleSignOn> singleSignOn) {}
 
     private final ConsoleAccessPolicy access;
     private final SignInOptions signInOptions;
+    private final String contact;
     private final String contentPolicy;
     private final HttpAuthenticator authenticator;
     private final ConsoleUserClientCache clients;
@@ -78,12 +85,14 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     public ConsoleHandler(
             ConsoleAccessPolicy access,
             Optional<ConsoleSignOn> signOn,
+            String contact,
             HttpAuthenticator authenticator,
             EmbeddedClientFactory own,
             EmbeddedConsumerMemoryBudget reading,
             Function<Lograft, SchemaRecordDecoder> decoders) {
         this.decoders = decoders;
         this.access = access;
+        this.contact = contact;
         this.signInOptions = new SignInOptions(signOn);
         this.contentPolicy = POLICY
                 + signOn.map(issuer -> "; connect-src 'self' " + issuer.origin())
@@ -115,6 +124,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
         routes.add(this, "GET", "/api/records", "ConsoleSearch", page(searches, this::search))
                 .add(this, "GET", "/api/access", SESSION, this::describeAccess)
                 .add(this, "POST", "/api/sign-in", SESSION, this::beginSession)
+                .addWithoutSignIn(this, "POST", "/api/sign-in-by-id-token", SESSION, this::beginSessionByIdToken)
                 .addWithoutSignIn(this, "GET", "/api/sign-in-options", SESSION, request -> json(signInOptions))
                 .addWithoutSignIn(this, "POST", "/api/sign-out", SESSION, this::endSession)
                 .otherwise(this, ConsoleHandler::file);
@@ -224,11 +234,23 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
                 call.caller().may(Operation.DESCRIBE, Resource.CLUSTER),
                 who.isAnonymous() ? "" : who.name(),
                 List.copyOf(who.groups().names()),
-                call.caller().authorizer().acls().roles().describe(who)));
+                call.caller().authorizer().acls().roles().describe(who),
+                contact));
     }
 
     private WebResponse beginSession(HttpCall call) {
         String cookie = authenticator.beginSession(call.request(), call.caller().identity());
+        return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", cookie);
+    }
+
+    private WebResponse beginSessionByIdToken(WebRequest request) {
+        ConsoleSignOn signOn = signInOptions
+                .singleSignOn()
+                .filter(ConsoleSignOn::usesIdToken)
+                .orElseThrow(() -> RequestFailedException.unauthenticated(
+                        "this broker accepts no ID tokens: console.oidc.id.token.enable is not true"));
+        String secret = ConsoleQueryParameters.parse(request.body()).text("nonceSecret");
+        String cookie = authenticator.beginSessionByIdToken(request, signOn.clientId(), secret);
         return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", cookie);
     }
 

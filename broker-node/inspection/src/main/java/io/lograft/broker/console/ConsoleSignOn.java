@@ -12,8 +12,10 @@ import java.util.Set;
  * @param scope the scopes, separated by spaces
  * @param authorizationUrl empty if the browser finds it in the issuer's discovery document
  * @param tokenUrl empty in the same case
+ * @param usesIdToken true if it signs in with the ID token, for an issuer whose access tokens the broker cannot use
  */
-public record ConsoleSignOn(String issuer, String clientId, String scope, String authorizationUrl, String tokenUrl) {
+public record ConsoleSignOn(
+        String issuer, String clientId, String scope, String authorizationUrl, String tokenUrl, boolean usesIdToken) {
     /** Returns whether this is a URL with TLS, or one on the browser's own machine. */
     public static boolean isSafeForBrowser(String url) {
         try {

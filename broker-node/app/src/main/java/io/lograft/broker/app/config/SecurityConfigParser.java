@@ -85,7 +85,11 @@ final class SecurityConfigParser {
                 keys.get(),
                 settings.value(SecuritySettingTable.TOKEN_ISSUER),
                 settings.value(TOKEN_AUDIENCES),
-                settings.value(SecuritySettingTable.TOKEN_USER),
+                new JwtAuthenticator.UserClaims(
+                        settings.value(SecuritySettingTable.TOKEN_USER),
+                        settings.optional(SecuritySettingTable.TOKEN_USER_FALLBACK),
+                        settings.optional(SecuritySettingTable.TOKEN_USER_FALLBACK_PREFIX)
+                                .orElse("")),
                 settings.optional(SecuritySettingTable.TOKEN_GROUPS)));
     }
 
@@ -115,7 +119,8 @@ final class SecurityConfigParser {
                 clientId.get(),
                 settings.value(SecuritySettingTable.CONSOLE_SCOPES).strip().replaceAll("[, ]+", " "),
                 authorization.orElse(""),
-                token.orElse("")));
+                token.orElse(""),
+                settings.value(SecuritySettingTable.CONSOLE_USES_ID_TOKEN)));
     }
 
     private static String browserUrl(String text) {

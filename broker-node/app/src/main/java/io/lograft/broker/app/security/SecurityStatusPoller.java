@@ -5,6 +5,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -53,6 +54,11 @@ final class SecurityStatusPoller implements AutoCloseable {
                 .sorted()
                 .map(this::poll)
                 .toList();
+    }
+
+    /** Its channels work before the broker has any other. */
+    PeerCalls peers() {
+        return channels;
     }
 
     CompletableFuture<List<BrokerProtection>> pollAll() {

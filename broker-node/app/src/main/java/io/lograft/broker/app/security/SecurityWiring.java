@@ -29,6 +29,7 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.http.ConsoleSessions;
 import io.lograft.broker.http.HttpApi;
 import io.lograft.broker.http.HttpAuthenticator;
 import io.lograft.broker.http.HttpRouter;
@@ -99,6 +100,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final SaslWiring sasl;
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
+    private final ConsoleSessions sessions;
     private final HttpAuthenticator authenticator;
     private final SecurityStatusPoller statusPoller;
     private final Set<String> meteredUsers = new HashSet<>();
@@ -156,8 +158,9 @@ public final class SecurityWiring implements AutoCloseable {
                 BrokerResourcePools.of(config.heap()),
                 authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
-        authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
         statusPoller = new SecurityStatusPoller(config, image, transport);
+        sessions = new ConsoleSessions(config.brokerId(), authorizer, statusPoller.peers());
+        authenticator = new HttpAuthenticator(sessions, credentialAuth, certificates);
     }
 
     private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
@@ -273,7 +276,7 @@ public final class SecurityWiring implements AutoCloseable {
 
     public BindableService service(MetadataCommandSubmitter controller, FreshMetadataBarrier barrier) {
         return new SecurityServiceApi(
-                authorizer, new UserAclQuotaChangeService(controller), barrier, statusPoller::pollAll);
+                authorizer, new UserAclQuotaChangeService(controller), barrier, statusPoller::pollAll, sessions::serve);
     }
 
     /** Why the metadata version must not be raised yet, by the first broker that knows a reason. */

@@ -21,7 +21,7 @@ final class ConsoleSignOnSettingsTest {
     void theClientIdIsAllThatAnIssuerWithAUrlNeeds() throws Exception {
         assertThat(read("security.dir=/no")).isEmpty();
         assertThat(read(TOKENS + "https://id.example/shop"))
-                .contains(new ConsoleSignOn("https://id.example/shop", "console", "openid profile", "", ""));
+                .contains(new ConsoleSignOn("https://id.example/shop", "console", "openid profile", "", "", false));
     }
 
     @Test
@@ -34,7 +34,8 @@ final class ConsoleSignOnSettingsTest {
                         "console",
                         "openid api://x/all offline_access",
                         "https://a.example/in?audience=lograft",
-                        "https://b.example/token"));
+                        "https://b.example/token",
+                        false));
     }
 
     @ParameterizedTest

@@ -138,9 +138,7 @@ public final class CredentialAuthenticator {
 
     /** Authenticates by a Basic or Bearer {@code authorization} header. */
     public CompletableFuture<CallerIdentity> byHeader(String header, boolean isEncrypted, String host) {
-        if (!isEncrypted) {
-            throw RequestFailedException.unauthenticated("passwords and tokens are accepted only over TLS");
-        }
+        requireTls(isEncrypted);
         String[] words = header.strip().split(" +", 2);
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
             return delayFailure(byToken(words[1], host));
@@ -187,9 +185,28 @@ public final class CredentialAuthenticator {
     }
 
     CompletableFuture<CallerIdentity> byToken(String token, String host) {
-        JwtAuthenticator issuer = tokens.orElseThrow(() -> RequestFailedException.unauthenticated(
-                "this broker accepts no tokens: sasl.oauthbearer.jwks.endpoint.url is not set"));
+        JwtAuthenticator issuer = issuer();
         return check(forTokens, "token " + token, host, () -> issuer.identify(token, host));
+    }
+
+    /** Authenticates a sign-in at the console by an ID token. The result is not cached. */
+    public CompletableFuture<CallerIdentity> byIdToken(
+            String token, IdTokenCheck check, boolean isEncrypted, String host) {
+        requireTls(isEncrypted);
+        JwtAuthenticator issuer = issuer();
+        return delayFailure(
+                forTokens.check(randomText(), host, () -> issuer.identify(token, Optional.of(check), host)));
+    }
+
+    private JwtAuthenticator issuer() {
+        return tokens.orElseThrow(() -> RequestFailedException.unauthenticated(
+                "this broker accepts no tokens: sasl.oauthbearer.jwks.endpoint.url is not set"));
+    }
+
+    private static void requireTls(boolean isEncrypted) {
+        if (!isEncrypted) {
+            throw RequestFailedException.unauthenticated("passwords and tokens are accepted only over TLS");
+        }
     }
 
     /**

@@ -41,18 +41,46 @@ public final class JwtAuthenticator {
      * The validation settings. Issuer and audience are required, so that a token for another service is not accepted.
      */
     public record Settings(
-            URL keys, String issuer, Set<String> audiences, String userClaim, Optional<String> groupsClaim) {}
+            URL keys, String issuer, Set<String> audiences, UserClaims user, Optional<String> groupsClaim) {}
+
+    /**
+     * Where a token names its user.
+     *
+     * @param fallback the claim that counts if a token lacks the first, as those of applications often do
+     * @param fallbackPrefix stands before a name from the fallback, so that no person can have that name
+     */
+    public record UserClaims(String claim, Optional<String> fallback, String fallbackPrefix) {
+        public UserClaims(String claim) {
+            this(claim, Optional.empty(), "");
+        }
+
+        private String userIn(JWTClaimsSet claims) throws ParseException, BadJWTException {
+            String user = claims.getStringClaim(claim);
+            if (user != null && !fallbackPrefix.isEmpty() && user.startsWith(fallbackPrefix)) {
+                throw new BadJWTException("only a name from the fallback claim may begin with " + fallbackPrefix);
+            }
+            String other = user == null && fallback.isPresent() ? claims.getStringClaim(fallback.get()) : null;
+            if (user == null && other == null) {
+                throw new BadJWTException("it lacks " + claim
+                        + fallback.map(name -> " and " + name).orElse(""));
+            }
+            return user == null ? fallbackPrefix + other : user;
+        }
+    }
+
+    /** Tells the library's checks that the token is an ID token. */
+    private record OfIdToken(IdTokenCheck check) implements SecurityContext {}
 
     private static final int FETCH_MS_MAX = 3_000;
     private static final int KEYS_BYTES_MAX = 1 << 20;
     private static final long OUTAGE_MS_MAX = 3_600_000;
 
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-    private final String userClaim;
+    private final UserClaims userClaims;
     private final Optional<GroupsClaim> groupsClaim;
 
     public JwtAuthenticator(Settings settings) {
-        userClaim = settings.userClaim();
+        userClaims = settings.user();
         groupsClaim = settings.groupsClaim().map(GroupsClaim::new);
         // Public keys only: with HS256 any client could sign by the published key.
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
@@ -74,20 +102,23 @@ public final class JwtAuthenticator {
                 new JOSEObjectType("application/at+jwt"),
                 null));
         DefaultJWTClaimsVerifier<SecurityContext> times =
-                new DefaultJWTClaimsVerifier<>(null, new HashSet<>(List.of("exp", userClaim)));
+                new DefaultJWTClaimsVerifier<>(null, new HashSet<>(List.of("exp")));
         processor.setJWTClaimsSetVerifier((claims, context) -> {
-            requireMeantForThisCluster(claims, settings);
+            requireMeantForThisCluster(claims, settings, context);
             times.verify(claims, context);
         });
     }
 
     /** The library's own check would name neither the values nor the settings. */
-    private static void requireMeantForThisCluster(JWTClaimsSet claims, Settings settings) throws BadJWTException {
+    private static void requireMeantForThisCluster(JWTClaimsSet claims, Settings settings, SecurityContext context)
+            throws BadJWTException {
         if (!settings.issuer().equals(claims.getIssuer())) {
             throw new BadJWTException("its iss is " + claims.getIssuer() + ", but sasl.oauthbearer.expected.issuer is "
                     + settings.issuer());
         }
-        if (claims.getAudience().stream().filter(Objects::nonNull).noneMatch(settings.audiences()::contains)) {
+        if (context instanceof OfIdToken(IdTokenCheck check)) {
+            check.requireMeantForConsole(claims);
+        } else if (claims.getAudience().stream().filter(Objects::nonNull).noneMatch(settings.audiences()::contains)) {
             throw new BadJWTException("its aud is " + claims.getAudience()
                     + ", but sasl.oauthbearer.expected.audience is " + new TreeSet<>(settings.audiences()));
         }
@@ -95,16 +126,25 @@ public final class JwtAuthenticator {
 
     /** Throws {@link RequestFailedException} with the cause. */
     CallerIdentity identify(String token, String host) {
+        return identify(token, Optional.empty(), host);
+    }
+
+    /** Takes the token for an ID token if there is a check for one. */
+    CallerIdentity identify(String token, Optional<IdTokenCheck> asIdToken, String host) {
         try {
-            JWTClaimsSet claims = processor.process(token, null);
-            String user = claims.getStringClaim(userClaim);
-            if (user == null || claims.getExpirationTime() == null) {
-                throw RequestFailedException.unauthenticated("the token is refused: it lacks exp or " + userClaim);
+            JWTClaimsSet claims =
+                    processor.process(token, asIdToken.map(OfIdToken::new).orElse(null));
+            if (claims.getExpirationTime() == null) {
+                throw new BadJWTException("it lacks exp");
             }
-            if (user.startsWith(Names.GROUP)) {
+            String user = userClaims.userIn(claims);
+            if (asIdToken.isPresent()) {
+                asIdToken.get().requireSameBrowser(claims, user);
+            }
+            if (user.startsWith(Names.GROUP) || user.startsWith(Names.ROLE)) {
                 // An operator could not block such a user.
-                throw RequestFailedException.unauthenticated(
-                        "the token is refused: names that begin with " + Names.GROUP + " are reserved");
+                throw RequestFailedException.unauthenticated("the token is refused: names that begin with "
+                        + Names.GROUP + " or " + Names.ROLE + " are reserved");
             }
             return CallerIdentity.ofToken(
                     Names.checkUser(user),
@@ -122,7 +162,7 @@ public final class JwtAuthenticator {
                     "the keys of the token's issuer cannot be fetched: " + outOfReach.getMessage()));
         } catch (ParseException malformed) {
             throw RequestFailedException.unauthenticated(
-                    "the token is not a JSON Web Token with a string in " + userClaim);
+                    "the token is not a JSON Web Token with a string in " + userClaims.claim());
         } catch (BadJOSEException | JOSEException | IllegalArgumentException refused) {
             throw RequestFailedException.unauthenticated("the token is refused: " + refused.getMessage());
         }

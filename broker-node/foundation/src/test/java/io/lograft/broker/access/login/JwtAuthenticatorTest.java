@@ -52,7 +52,11 @@ class JwtAuthenticatorTest {
         key = new ECKeyGenerator(Curve.P_256).generate();
         published = Files.writeString(directory.resolve("keys.json"), new JWKSet(key).toString());
         tokens = new JwtAuthenticator(new JwtAuthenticator.Settings(
-                published.toUri().toURL(), "issuer", Set.of("lograft"), "sub", Optional.of("groups")));
+                published.toUri().toURL(),
+                "issuer",
+                Set.of("lograft"),
+                new JwtAuthenticator.UserClaims("sub"),
+                Optional.of("groups")));
     }
 
     @Test
@@ -64,10 +68,54 @@ class JwtAuthenticatorTest {
     void itsGroupsCountOnlyIfTheirClaimIsNamed() throws Exception {
         String token = signed(good().claim("groups", List.of("/billing", 42)));
         JwtAuthenticator withoutGroups = new JwtAuthenticator(new JwtAuthenticator.Settings(
-                published.toUri().toURL(), "issuer", Set.of("lograft"), "sub", Optional.empty()));
+                published.toUri().toURL(),
+                "issuer",
+                Set.of("lograft"),
+                new JwtAuthenticator.UserClaims("sub"),
+                Optional.empty()));
 
         assertThat(tokens.identify(token, "host").groups().names()).containsExactly("/billing", "42");
         assertThat(withoutGroups.identify(token, "host").groups().names()).isEmpty();
+    }
+
+    @Test
+    void aFallbackClaimNamesAnApplicationThatNoPersonCanPoseAs() throws Exception {
+        JwtAuthenticator both = new JwtAuthenticator(new JwtAuthenticator.Settings(
+                published.toUri().toURL(),
+                "issuer",
+                Set.of("lograft"),
+                new JwtAuthenticator.UserClaims("login", Optional.of("sub"), "app-"),
+                Optional.empty()));
+
+        assertThat(both.identify(signed(good().claim("login", "ann")), "host").name())
+                .isEqualTo("ann");
+        assertThat(both.identify(signed(good()), "host").name()).isEqualTo("app-alice");
+        assertThatThrownBy(() -> both.identify(signed(good().claim("login", "app-alice")), "host"))
+                .hasMessageContaining("may begin with app-");
+        assertThatThrownBy(() -> both.identify(signed(good().subject(null)), "host"))
+                .hasMessageContaining("lacks login and sub");
+    }
+
+    @Test
+    void anIdTokenCountsOnlyInTheBrowserThatAskedForIt() throws Exception {
+        // The nonce is the hash of "abc".
+        String token = signed(good().audience("console").claim("nonce", "ungWv48Bz-pBQUDeXa4iI7ADYaOWF3qctBD_YfIAFa0"));
+
+        assertThat(byIdToken(token, "abc", Optional.empty())).isEqualTo("alice");
+        assertThat(byIdToken(token, "", Optional.of("alice"))).isEqualTo("alice");
+        assertThatThrownBy(() -> byIdToken(token, "other", Optional.empty())).hasMessageContaining("nonce");
+        assertThatThrownBy(() -> byIdToken(token, "", Optional.of("eve"))).hasMessageContaining("nonce");
+        assertThatThrownBy(() -> tokens.identify(token, "host")).hasMessageContaining("its aud is [console]");
+        for (JWTClaimsSet.Builder foreign :
+                List.of(good(), good().audience("console").claim("azp", "other"))) {
+            assertThatThrownBy(() -> byIdToken(signed(foreign), "", Optional.of("alice")))
+                    .hasMessageContaining("console.oidc.client.id is console");
+        }
+    }
+
+    private String byIdToken(String token, String nonceSecret, Optional<String> renewedUser) {
+        return tokens.identify(token, Optional.of(new IdTokenCheck("console", nonceSecret, renewedUser)), "host")
+                .name();
     }
 
     @Test

@@ -379,6 +379,7 @@ final class RpcAccessRules {
         // The service itself leaves out what the caller may not see.
         users(HistoryServiceGrpc.getDescribeHistoryMethod());
         users(HistoryServiceGrpc.getListLagsMethod());
+        users(OperationsServiceGrpc.getDescribeTopicSettingsMethod());
         users(OperationsServiceGrpc.getDescribeSettingsMethod())
                 .exemptFromConnectionLimits()
                 .checks((call, request) -> call.require(
@@ -409,7 +410,11 @@ final class RpcAccessRules {
                 .exemptFromConnectionLimits()
                 .onCluster(DESCRIBE)
                 .filtersResponse(ResponseAclFilters::access);
-        users(SecurityServiceGrpc.getExplainAccessMethod()).onCluster(DESCRIBE);
+        users(SecurityServiceGrpc.getExplainAccessMethod()).checks((call, request) -> {
+            if (!SecurityServiceApi.isAbout(call.caller().identity(), request)) {
+                call.require(DESCRIBE, Resource.CLUSTER);
+            }
+        });
         users(SecurityServiceGrpc.getDescribeSecurityMethod()).onCluster(DESCRIBE);
     }
 
@@ -426,6 +431,7 @@ final class RpcAccessRules {
         brokers(ControllerServiceGrpc.getProbeMethod());
         brokers(ControllerServiceGrpc.getDescribeVoterMethod());
         brokers(BalanceServiceGrpc.getReportDisksMethod());
+        brokers(SecurityServiceGrpc.getUseConsoleSessionMethod());
         brokers(QuorumServiceGrpc.getChangeVotersMethod());
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
         brokers(TransactionPeerServiceGrpc.getConsultMethod());

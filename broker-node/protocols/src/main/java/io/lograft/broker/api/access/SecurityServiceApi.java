@@ -9,6 +9,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.AclNearMissFinder;
 import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.TokenGroups;
@@ -29,9 +30,12 @@ import io.lograft.proto.v1.DescribeSecurityResponse;
 import io.lograft.proto.v1.ExplainAccessRequest;
 import io.lograft.proto.v1.ExplainAccessResponse;
 import io.lograft.proto.v1.SecurityServiceGrpc;
+import io.lograft.proto.v1.UseConsoleSessionRequest;
+import io.lograft.proto.v1.UseConsoleSessionResponse;
 import io.lograft.wire.AccessItems;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -45,13 +49,16 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     private final UserAclQuotaChangeService changes;
     private final FreshMetadataBarrier barrier;
     private final Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections;
+    private final Function<UseConsoleSessionRequest, UseConsoleSessionResponse> consoleSessions;
 
     /** Creates the service. The supplier queries each live broker for its security settings. */
     public SecurityServiceApi(
             BrokerAuthorizer authorizer,
             UserAclQuotaChangeService changes,
             FreshMetadataBarrier barrier,
-            Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections) {
+            Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections,
+            Function<UseConsoleSessionRequest, UseConsoleSessionResponse> consoleSessions) {
+        this.consoleSessions = consoleSessions;
         this.authorizer = authorizer;
         this.changes = changes;
         this.barrier = barrier;
@@ -102,10 +109,12 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     @Override
     public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> client) {
         authorizer.lackOfMetadata().ifPresent(RequestFailedException::raise);
-        String host = request.getHost().isEmpty()
-                ? GrpcCallerContext.current().orElseThrow().identity().host()
-                : address(request.getHost());
-        CallerIdentity who = valid(() -> explainedUser(request, host));
+        Caller caller = GrpcCallerContext.current().orElseThrow();
+        String host = request.getHost().isEmpty() ? caller.identity().host() : address(request.getHost());
+        CallerIdentity who =
+                isAbout(caller.identity(), request) ? caller.identity() : valid(() -> explainedUser(request, host));
+        // The ACLs that nearly apply may be those of others.
+        boolean seesAllAcls = caller.may(Operation.DESCRIBE, Resource.CLUSTER);
         Operation operation = valid(() -> Operation.parse(request.getOperation()));
         Resource resource = valid(() -> Resource.parse(request.getResource()));
         AclEvaluator acls = authorizer.acls();
@@ -130,10 +139,20 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                         .setEnforced(authorizer.isEnforcing())
                         .setReason(reason)
                         .setSuperUser(decision.basis() == AclEvaluator.Basis.SUPER_USER)
-                        .addAllNearMisses(new AclNearMissFinder(acls, who, operation, resource).find())
+                        .addAllNearMisses(
+                                seesAllAcls ? new AclNearMissFinder(acls, who, operation, resource).find() : List.of())
                         .addAllRoles(acls.roles().describe(who))
                         .setGroupCount(request.getGroupsCount())
                         .build());
+    }
+
+    /** Returns true if users ask about themselves as they are signed in, which needs no right. */
+    static boolean isAbout(CallerIdentity caller, ExplainAccessRequest request) {
+        return !caller.isAnonymous()
+                && !caller.isBroker()
+                && request.getUser().equals(caller.name())
+                && request.getGroupsCount() == 0
+                && request.getHost().isEmpty();
     }
 
     /** A user with groups has signed in with a token, and so is no super user. */
@@ -156,6 +175,11 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                         .thenApply(brokers -> DescribeSecurityResponse.newBuilder()
                                 .addAllBrokers(brokers)
                                 .build()));
+    }
+
+    @Override
+    public void useConsoleSession(UseConsoleSessionRequest request, StreamObserver<UseConsoleSessionResponse> client) {
+        GrpcUnaryResponder.respond(client, valid(() -> consoleSessions.apply(request)));
     }
 
     private static String address(String host) {

@@ -10,6 +10,7 @@ import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.proto.v1.DescribeAccessRequest;
 import io.lograft.proto.v1.DescribeAccessResponse;
+import io.lograft.proto.v1.UseConsoleSessionResponse;
 import io.lograft.wire.AccessItems;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +31,8 @@ final class SecurityServiceApiTest {
             access.authorizer,
             new UserAclQuotaChangeService(command -> new CompletableFuture<>()),
             () -> caughtUp,
-            CompletableFuture::new);
+            CompletableFuture::new,
+            _ -> UseConsoleSessionResponse.getDefaultInstance());
 
     @BeforeEach
     void knowTheOldEntry() {
