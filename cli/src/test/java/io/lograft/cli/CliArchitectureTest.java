@@ -13,6 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.client.NewTopic;
+import io.lograft.client.TopicSettingsDescription;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.command.Feature;
@@ -129,9 +130,15 @@ final class CliArchitectureTest {
                     "picocli",
                     "java..");
 
-    /** The planner checks with the brokers' own rules. Of the SDK it knows only the values that describe a request. */
+    /** The planner checks with the brokers' own rules. Of the SDK it knows only the values that describe a request or settings. */
     private static final DescribedPredicate<JavaClass> RULES_AND_VALUES_OF_APPLY = JavaClass.Predicates.belongToAnyOf(
-                    CliFailure.class, Json.class, NewQueue.class, NewTopic.class, QueueKeys.class, TopicPolicy.class)
+                    CliFailure.class,
+                    Json.class,
+                    NewQueue.class,
+                    NewTopic.class,
+                    QueueKeys.class,
+                    TopicPolicy.class,
+                    TopicSettingsDescription.class)
             .or(JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.cli.apply.model",
                     SCHEMA,

@@ -3,19 +3,26 @@ package io.lograft.cli.apply;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Main;
+import io.lograft.cli.WaitNotice;
 import io.lograft.cli.apply.file.DeclarationFileReader;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyPlanner;
 import io.lograft.cli.apply.plan.ApplyStep;
+import io.lograft.cli.apply.plan.ApplyStepBatches;
 import io.lograft.cli.apply.plan.PruneMode;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
+import io.lograft.model.Amount;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,7 +67,7 @@ public final class ApplyCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException {
         if (deletesTopics && !prunes) {
             throw new CliFailure(CliFailure.USAGE, "--delete-topics needs --prune");
         }
@@ -69,33 +76,50 @@ public final class ApplyCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
-            ClusterSnapshot snapshot = new ClusterSnapshotReader(admin).readFor(declarations);
-            ApplyPlanValidator validator =
-                    new ApplyPlanValidator(admin, ApplyPlanner.plan(declarations, snapshot, mode));
-            ApplyPlan plan = isDryRun ? validator.forDryRun() : validator.forRun();
+            ApplyPlan plan = plan(declarations, mode, admin, context.err());
             ApplyPlanPrinter printer = new ApplyPlanPrinter(context, plan);
             printer.printSteps();
             if (isDryRun) {
                 printer.printDryRun();
                 return plan.steps().isEmpty() ? Main.DONE : DIFFERENT;
             }
-            run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer);
+            run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer, context.err());
             return Main.DONE;
         }
     }
 
-    private static void run(List<ApplyStep> steps, ApplyStepExecutor executor, ApplyPlanPrinter printer)
-            throws InterruptedException {
-        for (int doneCount = 0; doneCount < steps.size(); doneCount++) {
-            ApplyStep step = steps.get(doneCount);
-            try {
-                executor.execute(step.change());
-            } catch (LograftException failed) {
-                printer.printOutcome(doneCount);
-                throw ApplyPlanValidator.failure(
-                        step, failed, "; the steps before it are done, and a new run continues with the rest");
-            }
+    private ApplyPlan plan(Declarations declarations, PruneMode mode, Admin admin, PrintStream err) {
+        ApplyPlanValidator validator;
+        try (var _ = WaitNotice.of(err, "comparing the files with the cluster")) {
+            ClusterSnapshot snapshot = new ClusterSnapshotReader(admin).readFor(declarations);
+            validator = new ApplyPlanValidator(admin, ApplyPlanner.plan(declarations, snapshot, mode));
         }
-        printer.printOutcome(steps.size());
+        try (var _ = WaitNotice.of(err, "validating the plan", validator::progress)) {
+            return isDryRun ? validator.forDryRun() : validator.forRun();
+        }
+    }
+
+    private static void run(
+            List<ApplyStep> steps, ApplyStepExecutor executor, ApplyPlanPrinter printer, PrintStream err) {
+        BitSet done = new BitSet();
+        AtomicInteger sentCount = new AtomicInteger();
+        try (var _ = WaitNotice.of(err, "applying", () -> sentCount + " of " + Amount.of(steps.size(), "step"))) {
+            for (List<ApplyStep> batch : ApplyStepBatches.of(steps)) {
+                List<Optional<LograftException>> failures = executor.execute(batch);
+                int start = sentCount.getAndAdd(batch.size());
+                for (int index = 0; index < batch.size(); index++) {
+                    done.set(start + index, failures.get(index).isEmpty());
+                }
+                int failed = done.nextClearBit(start) - start;
+                if (failed < batch.size()) {
+                    throw ApplyPlanValidator.failure(
+                            batch.get(failed),
+                            failures.get(failed).orElseThrow(),
+                            "; the steps before it are done, and a new run continues with the rest");
+                }
+            }
+        } finally {
+            printer.printOutcome(done);
+        }
     }
 }

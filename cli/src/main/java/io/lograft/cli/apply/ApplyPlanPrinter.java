@@ -8,6 +8,7 @@ import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyStep;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,15 +44,17 @@ record ApplyPlanPrinter(CliContext context, ApplyPlan plan) {
         long lossCount =
                 plan.steps().stream().filter(step -> !step.losses().isEmpty()).count();
         print(
-                new Applied(true, steps(0), plan.notes()),
+                new Applied(true, steps(new BitSet()), plan.notes()),
                 "dry run: " + Amount.of(plan.steps().size(), "step") + " to apply"
                         + (lossCount == 0 ? "" : ", of which " + lossCount + " can delete records"));
     }
 
-    void printOutcome(int doneCount) {
+    /** {@code done} has the numbers of the steps that are done. */
+    void printOutcome(BitSet done) {
+        int doneCount = done.cardinality();
         String count = Amount.of(plan.steps().size(), "step");
         print(
-                new Applied(false, steps(doneCount), plan.notes()),
+                new Applied(false, steps(done), plan.notes()),
                 "applied " + (doneCount == plan.steps().size() ? count : doneCount + " of " + count));
     }
 
@@ -59,7 +62,7 @@ record ApplyPlanPrinter(CliContext context, ApplyPlan plan) {
         context.print(CliCommandResult.of(document, plan.steps().isEmpty() ? "nothing to change" : summary));
     }
 
-    private List<Step> steps(int doneCount) {
+    private List<Step> steps(BitSet done) {
         List<Step> steps = new ArrayList<>();
         for (ApplyStep step : plan.steps()) {
             steps.add(new Step(
@@ -70,7 +73,7 @@ record ApplyPlanPrinter(CliContext context, ApplyPlan plan) {
                     step.details(),
                     step.losses(),
                     step.warnings(),
-                    steps.size() < doneCount));
+                    done.get(steps.size())));
         }
         return steps;
     }

@@ -7,6 +7,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.plan.ApplyChange;
 import io.lograft.cli.apply.plan.ApplyPlan;
 import io.lograft.cli.apply.plan.ApplyStep;
+import io.lograft.cli.apply.plan.ApplyStepBatches;
 import io.lograft.cli.apply.plan.MirroredTopicSteps;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
@@ -16,12 +17,15 @@ import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,15 +43,25 @@ final class ApplyPlanValidator {
 
     private final MirroredTopicSteps mirrored = new MirroredTopicSteps();
 
+    /** What the brokers have answered for the steps of the present batch, by name; empty for no refusal. */
+    private Map<String, Optional<LograftException>> answers = Map.of();
+
+    private final AtomicInteger doneCount = new AtomicInteger();
+
     ApplyPlanValidator(Admin admin, ApplyPlan plan) {
         this.admin = admin;
         this.plan = plan;
     }
 
-    /** Returns the plan with further warnings. Throws CliFailure for a step that would be refused. */
+    /** Says how far the validation is. Any thread may call it. */
+    String progress() {
+        return doneCount + " of " + Amount.of(plan.steps().size(), "step");
+    }
+
+    /** Returns the plan without the steps that a mirror does. Throws CliFailure for a step that would be refused. */
     ApplyPlan forRun() {
         List<ApplyStep> steps = new ArrayList<>();
-        for (ApplyStep step : plan.steps()) {
+        forEachStep(step -> {
             try {
                 unlessMirrored(step).ifPresent(steps::add);
                 if (steps.size() > 1 && step.change() instanceof ApplyChange.AlterAccess access) {
@@ -56,7 +70,7 @@ final class ApplyPlanValidator {
             } catch (LograftException refused) {
                 throw refusal(step, refused);
             }
-        }
+        });
         return new ApplyPlan(steps, notes());
     }
 
@@ -64,7 +78,7 @@ final class ApplyPlanValidator {
     ApplyPlan forDryRun() {
         List<ApplyStep> steps = new ArrayList<>();
         List<String> denials = new ArrayList<>();
-        for (ApplyStep step : plan.steps()) {
+        forEachStep(step -> {
             try {
                 unlessMirrored(step).ifPresent(steps::add);
             } catch (LograftException refused) {
@@ -74,13 +88,56 @@ final class ApplyPlanValidator {
                 steps.add(step);
                 denials.add(refused.reason());
             }
-        }
+        });
         List<String> notes = notes();
         if (!denials.isEmpty()) {
             notes.add("the brokers have not validated " + Amount.of(denials.size(), "step")
                     + " that you may not apply: " + denials.getFirst());
         }
         return new ApplyPlan(steps, notes);
+    }
+
+    private void forEachStep(Consumer<ApplyStep> check) {
+        for (List<ApplyStep> batch : ApplyStepBatches.of(plan.steps())) {
+            answers = askAbout(batch);
+            batch.forEach(check);
+            doneCount.addAndGet(batch.size());
+        }
+    }
+
+    /** A step that gets no final answer here is sent again alone, with the retries of a single request. */
+    private Map<String, Optional<LograftException>> askAbout(List<ApplyStep> batch) {
+        Map<String, Optional<LograftException>> found = new HashMap<>();
+        List<NewTopic> topics = ApplyStepBatches.newTopics(batch);
+        if (!topics.isEmpty()) {
+            ApplyStepExecutor.unlessRefused(() -> admin.validateCreateTopics(topics))
+                    .forEach(result -> found.put(result.name(), result.failure().map(LograftException::new)));
+        } else if (batch.size() > 1) {
+            ConcurrentCalls.map(batch, step -> Map.entry(step.change().name(), refusalOfChange(step.change())))
+                    .forEach(answer -> found.put(answer.getKey(), answer.getValue()));
+        }
+        found.values()
+                .removeIf(answer ->
+                        answer.filter(refused -> !refused.code().isDenial()).isPresent());
+        return found;
+    }
+
+    private Optional<LograftException> refusalOfChange(ApplyChange change) {
+        try {
+            ApplyChange.AlterTopic alter = (ApplyChange.AlterTopic) change;
+            admin.validateAlterTopic(alter.name(), alter.set(), alter.remove());
+            return Optional.empty();
+        } catch (LograftException refused) {
+            return Optional.of(refused);
+        }
+    }
+
+    private void checkAnswer(String name, Runnable alone) {
+        if (!answers.containsKey(name)) {
+            alone.run();
+        } else if (answers.get(name).isPresent()) {
+            throw answers.get(name).get();
+        }
     }
 
     private List<String> notes() {
@@ -95,7 +152,8 @@ final class ApplyPlanValidator {
             return mirrored.leave(step, "it needs a topic that the mirror has not created yet");
         }
         try {
-            return Optional.of(validated(step));
+            validate(step);
+            return Optional.of(step);
         } catch (LograftException refused) {
             if (refused.code() != ErrorCode.TOPIC_READ_ONLY) {
                 throw refused;
@@ -104,17 +162,17 @@ final class ApplyPlanValidator {
         }
     }
 
-    private ApplyStep validated(ApplyStep step) {
+    private void validate(ApplyStep step) {
         switch (step.change()) {
             case ApplyChange.AlterSettings _ -> admin.operations().alterBrokers(Map.of(), List.of());
             case ApplyChange.CreateTopic(NewTopic topic) -> {
                 changedTopics.add(topic.name());
-                validateCreation(topic);
-                return step.withWarnings(restoreWarning(topic.name()));
+                checkAnswer(topic.name(), () -> validateCreation(topic));
             }
             case ApplyChange.AlterTopic alter -> {
                 if (changedTopics.add(alter.name())) {
-                    admin.validateAlterTopic(alter.name(), alter.set(), alter.remove());
+                    checkAnswer(
+                            alter.name(), () -> admin.validateAlterTopic(alter.name(), alter.set(), alter.remove()));
                 }
             }
             case ApplyChange.AddPartitions add -> admin.addPartitions(add.name(), add.presentCount());
@@ -131,7 +189,6 @@ final class ApplyPlanValidator {
                 // Only the planner can check these.
             }
         }
-        return step;
     }
 
     /** A topic that another run has created since the plan was made is compared when its step runs. */
@@ -142,21 +199,6 @@ final class ApplyPlanValidator {
             if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 throw refused;
             }
-        }
-    }
-
-    private List<String> restoreWarning(String topic) {
-        try {
-            return admin.restores().hasDeletedTopic(topic)
-                    ? List.of(
-                            "the new topic is empty; if you want the deleted one, run: lograft topic restore " + topic)
-                    : List.of();
-        } catch (LograftException refused) {
-            // A user who may create a topic need not be allowed to know of deleted ones.
-            if (refused.code().isDenial() || refused.code() == ErrorCode.UNSUPPORTED_VERSION) {
-                return List.of();
-            }
-            throw refused;
         }
     }
 

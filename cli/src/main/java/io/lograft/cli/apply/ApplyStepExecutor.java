@@ -2,25 +2,35 @@ package io.lograft.cli.apply;
 
 import io.lograft.cli.Deadline;
 import io.lograft.cli.WaitNotice;
+import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.plan.ApplyChange;
+import io.lograft.cli.apply.plan.ApplyStep;
+import io.lograft.cli.apply.plan.ApplyStepBatches;
 import io.lograft.cli.apply.plan.MirroredTopicSteps;
 import io.lograft.cli.topic.RetryingTopicCreator;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.SchemaAdmin;
+import io.lograft.client.TopicCreationResult;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Sends the steps of a plan to the cluster. Another run may have done a step since the plan was made. That counts as
@@ -35,8 +45,57 @@ record ApplyStepExecutor(Admin admin, PrintStream notes) {
     /** By default, a mirror looks for new topics and schemas twice in this time. */
     private static final Duration MIRROR_ROUNDS = Duration.ofSeconds(70);
 
-    /** Throws LograftException if the step fails. */
-    void execute(ApplyChange change) throws InterruptedException {
+    /** Runs the steps of a batch, and returns the failure of each; empty for a step that is done. */
+    List<Optional<LograftException>> execute(List<ApplyStep> batch) {
+        List<NewTopic> topics = ApplyStepBatches.newTopics(batch);
+        Set<String> created = new HashSet<>();
+        try {
+            for (TopicCreationResult result : topics.isEmpty()
+                    ? List.<TopicCreationResult>of()
+                    : unlessRefused(() -> admin.createTopics(topics))) {
+                if (result.failure().isEmpty()) {
+                    created.add(result.name());
+                    warn(result.name(), result.warning());
+                }
+            }
+        } catch (LograftException unreachable) {
+            return Collections.nCopies(batch.size(), Optional.of(unreachable));
+        }
+        return ConcurrentCalls.map(
+                batch, step -> created.contains(step.change().name()) ? Optional.empty() : failureOf(step.change()));
+    }
+
+    /** The topics of a request that has failed as a whole are sent again alone, which tells the cause for each. */
+    static List<TopicCreationResult> unlessRefused(Supplier<List<TopicCreationResult>> request) {
+        try {
+            return request.get();
+        } catch (LograftException failed) {
+            if (failed.code() == ErrorCode.UNAVAILABLE) {
+                throw failed;
+            }
+            return List.of();
+        }
+    }
+
+    private Optional<LograftException> failureOf(ApplyChange change) {
+        try {
+            execute(change);
+            return Optional.empty();
+        } catch (LograftException failed) {
+            return Optional.of(failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.of(new LograftException(ErrorCode.OUTCOME_UNKNOWN, "it was interrupted", interrupted));
+        }
+    }
+
+    private void warn(String topic, String warning) {
+        if (!warning.isEmpty()) {
+            notes.println("warning: topic " + topic + ": " + warning);
+        }
+    }
+
+    private void execute(ApplyChange change) throws InterruptedException {
         switch (change) {
             case ApplyChange.AlterSettings alter -> admin.operations().alterBrokers(alter.set(), alter.remove());
             case ApplyChange.CreateTopic(NewTopic topic) -> createTopic(topic);
@@ -60,10 +119,7 @@ record ApplyStepExecutor(Admin admin, PrintStream notes) {
 
     private void createTopic(NewTopic topic) throws InterruptedException {
         try {
-            String warning = new RetryingTopicCreator(admin, topic).create().warning();
-            if (!warning.isEmpty()) {
-                notes.println("warning: topic " + topic.name() + ": " + warning);
-            }
+            warn(topic.name(), new RetryingTopicCreator(admin, topic).create().warning());
         } catch (LograftException refused) {
             if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 throw refused;
@@ -72,12 +128,17 @@ record ApplyStepExecutor(Admin admin, PrintStream notes) {
                     .retrying(
                             () -> admin.describeTopics(List.of(topic.name())).getFirst(),
                             failed -> failed.code() == ErrorCode.UNKNOWN_TOPIC);
-            if (new ClusterSnapshotReader(admin).isMirrored(found)) {
+            ClusterSnapshot.Topic present = Optional.ofNullable(
+                            new TopicSnapshotReader(admin, List.of(found), _ -> true, Set.of())
+                                    .topics()
+                                    .get(topic.name()))
+                    .orElseThrow(() -> changedMeanwhile(refused.code(), "created and deleted it"));
+            if (present.mirror().isPresent()) {
                 admin.alterTopic(topic.name(), MirroredTopicSteps.ownSettings(topic), Set.of());
                 return;
             }
             boolean isAsPlanned = List.of(0, found.partitions().size()).contains(topic.partitionCount())
-                    && List.of(0, ClusterSnapshotReader.replicaCount(found)).contains(topic.replicationFactor())
+                    && List.of(0, present.replicaCount()).contains(topic.replicationFactor())
                     && hasAll(DeclaredSettings.TOPIC, topic.configs(), found.configs());
             if (!isAsPlanned) {
                 throw changedMeanwhile(refused.code(), "created it with other values");
@@ -98,6 +159,23 @@ record ApplyStepExecutor(Admin admin, PrintStream notes) {
                 "the dead-letter topic of queue " + alter.name(),
                 failed -> failed.code() == ErrorCode.TOPIC_READ_ONLY,
                 () -> admin.queues().alter(alter.name(), alter.set(), alter.remove()));
+        if (alter.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)) {
+            new Deadline(PROPAGATION)
+                    .retrying(
+                            () -> withAllowedDeadLetters(alter.name()),
+                            failed -> failed.code() == ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        }
+    }
+
+    /** A broker accepts the same topic again from any user, but counts the choice as theirs only if they have the rights. */
+    private QueueDescription withAllowedDeadLetters(String name) {
+        QueueDescription queue = admin.queues().describe(name);
+        if (queue.areDeadLettersDenied()) {
+            throw new LograftException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "you need the rights to read the queue's topics, and to write to its dead-letter topic");
+        }
+        return queue;
     }
 
     /** Repeats a request for as long as it fails because a mirror has not brought something from its source yet. */

@@ -12,6 +12,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupListing;
+import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
@@ -36,10 +37,8 @@ import java.util.stream.Stream;
  * apply its own topics.
  */
 record ClusterSnapshotReader(Admin admin) {
-    private static final String OF_TOPIC = "topic";
     private static final String OF_ALL_BROKERS = "all brokers";
     private static final String OF_ONE_BROKER = "this broker";
-    private static final Set<String> COPYING_STATES = Set.of("mirroring", "stopping");
 
     /** Reads what the files list or own. Throws LograftException if the user may not describe something of that. */
     ClusterSnapshot readFor(Declarations files) {
@@ -50,7 +49,7 @@ record ClusterSnapshotReader(Admin admin) {
                 || Stream.of(OwnedNames.Kind.ROLES, OwnedNames.Kind.USERS, OwnedNames.Kind.CLIENT_IDS)
                         .anyMatch(owned::hasAny);
         // This comes first, because it brings the broker's metadata up to date.
-        List<AccessEntry> access = hasAccess ? access() : List.of();
+        List<AccessEntry> access = hasAccess ? admin.access().currentEntries() : List.of();
         // Brokers hide quotas from a user who may not read the settings.
         boolean needsSettings = !files.settings().isEmpty()
                 || owned.hasAny(OwnedNames.Kind.SETTINGS)
@@ -60,14 +59,24 @@ record ClusterSnapshotReader(Admin admin) {
         Set<String> queues =
                 files.queues().stream().map(Declarations.Queue::name).collect(Collectors.toSet());
         boolean ownsTopics = owned.hasAny(OwnedNames.Kind.TOPICS);
+        ClusterSnapshot.Settings settings = needsSettings ? settings(cluster) : settingsIfAllowed(cluster);
+        TopicSnapshotReader reader = new TopicSnapshotReader(
+                admin,
+                admin.describeTopics(List.of()),
+                topic -> topics.contains(topic.name()) || owned.has(OwnedNames.Kind.TOPICS, topic.name()),
+                topics);
+        SortedMap<String, ClusterSnapshot.Topic> visible = reader.topics();
         return new ClusterSnapshot(
                 cluster.metadataVersion(),
-                needsSettings ? settings(cluster) : settingsIfAllowed(cluster),
-                topics(name -> topics.contains(name) || owned.has(OwnedNames.Kind.TOPICS, name)),
+                settings,
+                reader.brokers(settings),
+                visible,
+                reader.restorableTopics(),
                 queues.isEmpty() && !ownsTopics && !owned.hasAny(OwnedNames.Kind.QUEUES)
                         ? new TreeMap<>()
                         : queues(
-                                name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name)),
+                                name -> ownsTopics || queues.contains(name) || owned.has(OwnedNames.Kind.QUEUES, name),
+                                visible.keySet()),
                 ownsTopics && maySeeAllQueues(),
                 new SchemaRegistrySnapshotReader(admin.schemas()).readFor(files),
                 access);
@@ -80,21 +89,25 @@ record ClusterSnapshotReader(Admin admin) {
                 .anyMatch(sections::contains);
         boolean hasSchemas = sections.contains(DeclarationSection.SUBJECTS)
                 && InternalTopic.SCHEMAS.isReservedIn(cluster.metadataVersion());
-        List<AccessEntry> access = hasAccess ? access() : List.of();
+        List<AccessEntry> access = hasAccess ? admin.access().currentEntries() : List.of();
+        ClusterSnapshot.Settings settings =
+                sections.contains(DeclarationSection.SETTINGS) ? settings(cluster) : settingsIfAllowed(cluster);
+        TopicSnapshotReader reader = new TopicSnapshotReader(
+                admin,
+                sections.contains(DeclarationSection.TOPICS) ? topicsWithVisibleSettings() : List.of(),
+                _ -> true,
+                Set.of());
+        SortedMap<String, ClusterSnapshot.Topic> topics = reader.topics();
         return new ClusterSnapshot(
                 cluster.metadataVersion(),
-                sections.contains(DeclarationSection.SETTINGS) ? settings(cluster) : settingsIfAllowed(cluster),
-                sections.contains(DeclarationSection.TOPICS) ? topicsWithVisibleSettings() : new TreeMap<>(),
-                sections.contains(DeclarationSection.QUEUES) ? queues(_ -> true) : new TreeMap<>(),
+                settings,
+                reader.brokers(settings),
+                topics,
+                Set.of(),
+                sections.contains(DeclarationSection.QUEUES) ? queues(_ -> true, topics.keySet()) : new TreeMap<>(),
                 false,
                 hasSchemas ? new SchemaRegistrySnapshotReader(admin.schemas()).readAll() : SchemaRegistryImage.EMPTY,
                 access);
-    }
-
-    private List<AccessEntry> access() {
-        return admin.access().currentEntries().stream()
-                .filter(entry -> DeclarationSection.of(entry).isPresent())
-                .toList();
     }
 
     /** The settings only make a plan more exact, by the defaults that topics and queues inherit. */
@@ -146,93 +159,39 @@ record ClusterSnapshotReader(Admin admin) {
         });
     }
 
-    /** Reads all visible topics. The sources of the settings take a call for each topic, so only some get them. */
-    private SortedMap<String, ClusterSnapshot.Topic> topics(Predicate<String> needsSources) {
-        SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
-        for (TopicDescription topic : admin.describeTopics(List.of())) {
-            (needsSources.test(topic.name()) && !topic.isInternal()
-                            ? withSources(topic)
-                            : Optional.of(topic(topic, Optional.empty(), topic.configs(), topic.configs())))
-                    .ifPresent(found -> topics.put(found.name(), found));
-        }
-        return topics;
-    }
-
     /** Every topic has some settings, so one without any is a topic whose settings the user may not read. */
-    private SortedMap<String, ClusterSnapshot.Topic> topicsWithVisibleSettings() {
-        SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
-        admin.describeTopics(List.of()).stream()
+    private List<TopicDescription> topicsWithVisibleSettings() {
+        return admin.describeTopics(List.of()).stream()
                 .filter(topic -> !topic.isInternal() && !topic.configs().isEmpty())
-                .flatMap(topic -> withSources(topic).stream())
-                .forEach(topic -> topics.put(topic.name(), topic));
-        return topics;
+                .toList();
     }
 
-    boolean isMirrored(TopicDescription topic) {
-        return withSources(topic).flatMap(ClusterSnapshot.Topic::mirror).isPresent();
-    }
-
-    /** Returns empty if the topic was deleted a moment ago. */
-    private Optional<ClusterSnapshot.Topic> withSources(TopicDescription topic) {
-        return unless(ErrorCode.UNKNOWN_TOPIC, () -> admin.operations().topicSettings(topic.name()))
-                .map(settings -> {
-                    Map<String, String> own = new TreeMap<>();
-                    Map<String, String> effective = new TreeMap<>();
-                    for (Operations.Setting setting : settings) {
-                        effective.put(setting.name(), setting.value());
-                        if (setting.source().equals(OF_TOPIC)) {
-                            own.put(setting.name(), setting.value());
-                        }
-                    }
-                    Optional<String> mirror = Optional.ofNullable(effective.get("mirror.state"))
-                            .filter(COPYING_STATES::contains)
-                            .map(_ -> effective.getOrDefault("mirror.name", ""));
-                    return topic(topic, mirror, own, effective);
-                });
-    }
-
-    private static ClusterSnapshot.Topic topic(
-            TopicDescription topic, Optional<String> mirror, Map<String, String> own, Map<String, String> effective) {
-        return new ClusterSnapshot.Topic(
-                topic.name(),
-                topic.id(),
-                topic.partitions().size(),
-                replicaCount(topic),
-                topic.isInternal(),
-                mirror,
-                own,
-                effective);
-    }
-
-    /** Returns the greatest number of replicas that a partition has once its reassignment has ended. */
-    static int replicaCount(TopicDescription topic) {
-        return topic.partitions().stream()
-                .mapToInt(partition -> partition.settledReplicas().size())
-                .max()
-                .orElse(0);
-    }
-
-    private SortedMap<String, ClusterSnapshot.Queue> queues(Predicate<String> isNeeded) {
-        SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
-        admin.queues().list().stream()
+    private SortedMap<String, ClusterSnapshot.Queue> queues(Predicate<String> isNeeded, Set<String> knownTopics) {
+        List<String> names = admin.queues().list().stream()
                 .map(GroupListing::groupId)
                 .filter(isNeeded)
-                .flatMap(name ->
-                        unless(ErrorCode.UNKNOWN_GROUP, () -> admin.queues().describe(name)).stream())
-                .forEach(queue -> queues.put(
-                        queue.name(),
-                        new ClusterSnapshot.Queue(
-                                queue.name(),
-                                queue.topics(),
-                                queue.settings(),
-                                queue.workers().size(),
-                                Stream.concat(
-                                                queue.topics().stream(),
-                                                Stream.of(
-                                                        queue.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "")))
-                                        .filter(this::isMissing)
-                                        .collect(Collectors.toSet()))));
+                .toList();
+        SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
+        ConcurrentCalls.map(
+                        names,
+                        name -> unless(
+                                ErrorCode.UNKNOWN_GROUP, () -> admin.queues().describe(name)))
+                .forEach(found -> found.ifPresent(queue -> queues.put(queue.name(), queue(queue, knownTopics))));
         return queues;
+    }
+
+    private ClusterSnapshot.Queue queue(QueueDescription queue, Set<String> knownTopics) {
+        return new ClusterSnapshot.Queue(
+                queue.name(),
+                queue.topics(),
+                queue.settings(),
+                queue.workers().size(),
+                Stream.concat(
+                                queue.topics().stream(),
+                                Stream.of(queue.settings().getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "")))
+                        .filter(topic -> !knownTopics.contains(topic) && isMissing(topic))
+                        .collect(Collectors.toSet()),
+                queue.areDeadLettersDenied());
     }
 
     /** Brokers list all queues to a user who may describe the cluster, which is the right to list ACLs too. */

@@ -121,6 +121,54 @@ class ApplyTest {
     }
 
     @Test
+    void aPlanKnowsTheSettingsOfSingleBrokers() throws IOException {
+        admin.runs("topic create single -c retention.bytes=1GB");
+        admin.runs("broker config 1 --set log.retention.bytes=1MB");
+        try {
+            String file = file("{settings: {log.retention.bytes: -1}, topics: [{name: single}]}");
+            assertThat(admin.tries("apply --prune --dry-run", file).out())
+                    .contains("CAN DELETE RECORDS: a partition's oldest records beyond 1MB")
+                    .contains("note: broker 1 has its own log.retention.bytes");
+        } finally {
+            admin.runs("broker config 1 --remove log.retention.bytes");
+        }
+    }
+
+    @Test
+    void theNextPipelineTakesOverTheDeadLettersOfTheFormerOne() throws IOException {
+        String file = file("{topics: [{name: taken}], queues: [{name: taken, topics: [taken]}]}");
+        admin.runs("security grant former all topic:*");
+        admin.runs("security grant former all group:*");
+        user("former").runs("apply", file);
+        admin.runs("security user remove former");
+
+        assertThat(admin.runs("apply", file)).contains("let queue taken write dead letters again");
+        assertThat(admin.runs("apply", file)).isEqualTo("nothing to change\n");
+    }
+
+    @Test
+    @Tag("long")
+    void aPipelineWithoutTheRightsToDeadLettersIsToldSo() throws IOException {
+        String file = file("{topics: [{name: weak}], queues: [{name: weak, topics: [weak]}]}");
+        admin.runs("security role add admin strong");
+        admin.runs("security role add operator weak");
+        user("strong").runs("apply", file);
+        admin.runs("security user remove strong");
+
+        assertThat(user("weak").tries("apply", file).err()).contains("you need the rights to read the queue's topics");
+        admin.runs("apply", file);
+    }
+
+    @Test
+    void commandsRefuseWhatCanNeverMatchAndWarnOfWhatMatchesNobody() {
+        assertThat(admin.tries("security block Role:crew").err()).contains("can never match");
+        assertThat(admin.tries("security grant Role:crw read topic:crew --deny").err())
+                .contains("warning: role crw has no members");
+        assertThat(user("curious").runs("security explain curious read topic:crew"))
+                .isEqualTo("denied: no ACL allows it\n");
+    }
+
+    @Test
     void aUserAppliesAndExportsOnlyWithinTheirRights() throws IOException {
         Operator lead = user("lead");
         admin.runs("security grant lead all topic:lead.*");

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 /** Reads the files, folders and the standard input that the command line of {@code apply} names. */
 public final class DeclarationFileReader {
-    private static final int BYTES_MAX = 128 << 20;
     private static final Pattern FILE_NAME = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
 
     private DeclarationFileReader() {}
@@ -28,12 +27,12 @@ public final class DeclarationFileReader {
         DeclarationParser parser = new DeclarationParser();
         for (String argument : arguments) {
             if (argument.equals("-")) {
-                parser.add("standard input", Path.of(""), text("standard input", standardInput));
+                parser.add("standard input", Path.of(""), text("standard input", standardInput, parser));
                 continue;
             }
             for (Path file : filesOf(Path.of(argument))) {
                 try (InputStream in = Files.newInputStream(file)) {
-                    parser.add(file.toString(), file.toAbsolutePath().getParent(), text(file.toString(), in));
+                    parser.add(file.toString(), file.toAbsolutePath().getParent(), text(file.toString(), in, parser));
                 }
             }
         }
@@ -59,20 +58,16 @@ public final class DeclarationFileReader {
         }
     }
 
-    private static String text(String file, InputStream in) {
+    private static String text(String file, InputStream in, DeclarationParser parser) {
         try {
-            return text(in);
+            return text(parser.limits().read(in));
         } catch (IOException unreadable) {
             throw new CliFailure("INPUT", "cannot read " + file + ": " + FileErrorMessages.text(unreadable));
         }
     }
 
     /** Decodes UTF-8 or UTF-16, with or without a byte order mark. */
-    static String text(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-        if (bytes.length > BYTES_MAX) {
-            throw new IOException("it has more than " + BYTES_MAX + " bytes");
-        }
+    static String text(byte[] bytes) throws IOException {
         try {
             return TextEncoding.decode(bytes);
         } catch (CharacterCodingException notText) {

@@ -4,11 +4,9 @@ import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.model.FilePosition;
-import io.lograft.cli.apply.model.OwnedNames;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +17,28 @@ import java.util.stream.Stream;
 
 /** Joins the documents of all files of a run into one {@link Declarations}. Throws CliFailure at the first mistake. */
 public final class DeclarationParser {
-    private static final String OWNS = "owns";
     private static final List<String> KEYS = Stream.concat(
-                    Stream.of(DeclarationSection.values()).map(DeclarationSection::word), Stream.of(OWNS))
+                    Stream.of(DeclarationSection.values()).map(DeclarationSection::word),
+                    Stream.of(OwnedNamesParser.KEY))
             .toList();
+
+    /** The keys that begin the files of Strimzi, Jikkou, JulieOps, kafka-gitops and topicctl. */
+    private static final Set<String> FOREIGN_KEYS = Set.of(
+            "apiVersion",
+            "kind",
+            "spec",
+            "meta",
+            "context",
+            "projects",
+            "services",
+            "customUserAcls",
+            "customServiceAcls");
 
     private final DeclaredNameTracker names = new DeclaredNameTracker();
     private final DeclaredAccessParser access = new DeclaredAccessParser(names);
     private final Set<DeclarationSection> sections = EnumSet.noneOf(DeclarationSection.class);
-    private final Map<OwnedNames.Kind, List<String>> owned = new EnumMap<>(OwnedNames.Kind.class);
+    private final OwnedNamesParser owned = new OwnedNamesParser();
+    private final DeclarationSizeLimits limits = new DeclarationSizeLimits();
     private final SortedMap<String, Declarations.Value> settings = new TreeMap<>();
     private final List<Declarations.Topic> topics = new ArrayList<>();
     private final List<Declarations.Queue> queues = new ArrayList<>();
@@ -40,9 +51,10 @@ public final class DeclarationParser {
      * @param directory the names of its schema files are relative to this
      */
     public DeclarationParser add(String file, Path directory, String text) {
-        for (YamlNode document : YamlTreeParser.documents(file, text)) {
+        for (YamlNode document : YamlTreeParser.documents(file, text, limits)) {
+            refuseForeign(document);
             YamlFields fields = new YamlFields(document, "a file", KEYS);
-            fields.find(OWNS).ifPresent(this::addOwned);
+            fields.find(OwnedNamesParser.KEY).ifPresent(owned::add);
             for (DeclarationSection section : DeclarationSection.values()) {
                 if (fields.has(section.word())) {
                     sections.add(section);
@@ -56,7 +68,7 @@ public final class DeclarationParser {
     public Declarations declarations() {
         return new Declarations(
                 Set.copyOf(sections),
-                new OwnedNames(owned),
+                owned.names(),
                 new TreeMap<>(settings),
                 List.copyOf(topics),
                 List.copyOf(queues),
@@ -65,20 +77,23 @@ public final class DeclarationParser {
                 access.entries());
     }
 
-    private void addOwned(YamlNode node) {
-        YamlFields fields = new YamlFields(
-                node,
-                OWNS,
-                Stream.of(OwnedNames.Kind.values()).map(OwnedNames.Kind::word).toList());
-        for (OwnedNames.Kind kind : OwnedNames.Kind.values()) {
-            for (YamlNode item : fields.names(kind.word())) {
-                String pattern = item.text("an owned name").replaceFirst("^" + kind.optionalPrefix(), "");
-                if (!pattern.matches("[^*]+\\*?|\\*")) {
-                    throw item.position().mistake("'" + pattern + "' is neither a name nor a prefix that ends with *");
-                }
-                owned.computeIfAbsent(kind, _ -> new ArrayList<>()).add(pattern);
+    DeclarationSizeLimits limits() {
+        return limits;
+    }
+
+    private static void refuseForeign(YamlNode document) {
+        document.members("a file").forEach((key, member) -> {
+            // kafka-gitops has a map of topics by their names.
+            boolean isMapOfTopics = key.equals(DeclarationSection.TOPICS.word())
+                    && member.value() instanceof YamlNode.Mapping topics
+                    && !topics.members().containsKey("name");
+            if (FOREIGN_KEYS.contains(key) || isMapOfTopics) {
+                throw member.position()
+                        .mistake("'" + key + "' belongs to the format of another tool, which apply does not read;"
+                                + " to convert, copy the topics and ACLs from Kafka with \"lograft mirror create --acls\","
+                                + " and write them to a file with \"lograft export\"");
             }
-        }
+        });
     }
 
     private void add(DeclarationSection section, YamlFields file, Path directory) {
@@ -140,7 +155,7 @@ public final class DeclarationParser {
     }
 
     private void addSubject(YamlNode node, Path directory) {
-        Declarations.Subject subject = new DeclaredSubjectParser(directory).parse(node);
+        Declarations.Subject subject = new DeclaredSubjectParser(directory, limits).parse(node);
         names.add(subject.name().title(), subject.position());
         subjects.add(subject);
     }

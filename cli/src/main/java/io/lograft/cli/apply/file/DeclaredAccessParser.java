@@ -162,6 +162,9 @@ final class DeclaredAccessParser {
         if (!faults.isEmpty()) {
             throw position.mistake(faults.getFirst());
         }
+        AccessEntryValidator.refusalOfCount(entries.size() + 1L).ifPresent(failure -> {
+            throw position.refusal(failure.code(), failure.message());
+        });
         names.add(entry.key(), "\"" + entry + "\"", position);
         entries.add(new Declarations.Entry(position, entry));
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param directory the names of schema files are relative to it
  */
-record DeclaredSubjectParser(Path directory) {
+record DeclaredSubjectParser(Path directory, DeclarationSizeLimits limits) {
     private static final List<String> VERSION_KEYS =
             List.of("type", "schema", "file", "references", "metadata", "ruleSet");
 
@@ -95,7 +95,7 @@ record DeclaredSubjectParser(Path directory) {
 
     private String read(String name, FilePosition position) {
         try (InputStream in = Files.newInputStream(directory.resolve(name))) {
-            return DeclarationFileReader.text(in);
+            return DeclarationFileReader.text(limits.read(in));
         } catch (IOException unreadable) {
             throw position.mistake("cannot read " + name + ": " + FileErrorMessages.text(unreadable));
         } catch (InvalidPathException malformed) {

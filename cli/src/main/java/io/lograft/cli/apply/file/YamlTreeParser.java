@@ -36,9 +36,6 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class YamlTreeParser {
     private static final int DEPTH_MAX = 32;
 
-    /** Counts each use of an alias in full. A file for the largest cluster has far fewer values. */
-    private static final long VALUES_MAX = 5_000_000;
-
     private static final String MERGE_KEY = "<<";
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
@@ -47,10 +44,11 @@ final class YamlTreeParser {
     private final String file;
     private final Iterator<Event> events;
     private final Map<Anchor, Anchored> anchors = new HashMap<>();
-    private long valueCount;
+    private final DeclarationSizeLimits limits;
 
-    private YamlTreeParser(String file, String text) {
+    private YamlTreeParser(String file, String text, DeclarationSizeLimits limits) {
         this.file = file;
+        this.limits = limits;
         // With a smaller buffer the library copies what it has read again and again while it scans a long scalar.
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(Integer.MAX_VALUE)
@@ -60,11 +58,11 @@ final class YamlTreeParser {
     }
 
     /** Returns the documents of a file, without the empty ones. Throws CliFailure for a mistake. */
-    static List<YamlNode> documents(String file, String text) {
+    static List<YamlNode> documents(String file, String text, DeclarationSizeLimits limits) {
         // JSON may be indented with tabs, and never has one in a string.
         String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
         try {
-            return new YamlTreeParser(file, yaml).documents();
+            return new YamlTreeParser(file, yaml, limits).documents();
         } catch (MarkedYamlEngineException malformed) {
             throw mistake(file, malformed);
         } catch (ReaderException unprintable) {
@@ -110,13 +108,14 @@ final class YamlTreeParser {
         if (event instanceof AliasEvent alias) {
             return resolve(alias, position);
         }
-        long countBefore = valueCount++;
+        long countBefore = limits.valueCount();
+        limits.addValues(1, position);
         YamlNode node = event instanceof ScalarEvent scalar
                 ? scalar(scalar, position)
                 : collection((CollectionStartEvent) event, position, depth);
         ((NodeEvent) event)
                 .getAnchor()
-                .ifPresent(name -> anchors.put(name, new Anchored(node, valueCount - countBefore)));
+                .ifPresent(name -> anchors.put(name, new Anchored(node, limits.valueCount() - countBefore)));
         return node;
     }
 
@@ -126,10 +125,7 @@ final class YamlTreeParser {
             throw position.mistake("no anchor &" + alias.getAlias()
                     + " is defined above in this document; put a value that begins with * in quotes");
         }
-        valueCount += anchored.valueCount();
-        if (valueCount > VALUES_MAX) {
-            throw position.mistake("the aliases expand to more than " + VALUES_MAX + " values");
-        }
+        limits.addValues(anchored.valueCount(), position);
         return anchored.node();
     }
 

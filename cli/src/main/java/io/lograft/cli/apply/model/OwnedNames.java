@@ -12,9 +12,12 @@ import java.util.Map;
 
 /**
  * The names for which the files are complete, so that {@code --prune} may remove what they do not list. A pattern is a
- * name, or a prefix that ends with {@code *}.
+ * name, or a prefix that ends with {@code *}. One that begins with {@code !} excepts names, and may have a {@code *}
+ * anywhere. An exception wins over every other pattern.
  */
 public record OwnedNames(Map<Kind, List<String>> patterns) {
+    public static final String EXCEPT = "!";
+
     /** The keys below {@code owns}. */
     public enum Kind {
         SETTINGS("settings"),
@@ -50,14 +53,36 @@ public record OwnedNames(Map<Kind, List<String>> patterns) {
     }
 
     public boolean hasAny(Kind kind) {
-        return !patterns.getOrDefault(kind, List.of()).isEmpty();
+        return patterns.getOrDefault(kind, List.of()).stream().anyMatch(pattern -> !pattern.startsWith(EXCEPT));
     }
 
     public boolean has(Kind kind, String name) {
-        return patterns.getOrDefault(kind, List.of()).stream()
-                .anyMatch(pattern -> pattern.endsWith(Names.ANY)
-                        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-                        : name.equals(pattern));
+        boolean isOwned = false;
+        for (String pattern : patterns.getOrDefault(kind, List.of())) {
+            if (!pattern.startsWith(EXCEPT)) {
+                isOwned |= matches(pattern, name);
+            } else if (matches(pattern.substring(EXCEPT.length()), name)) {
+                return false;
+            }
+        }
+        return isOwned;
+    }
+
+    /** Returns whether the name fits a pattern in which each {@code *} stands for any text. */
+    public static boolean matches(String pattern, String name) {
+        String[] parts = pattern.split("\\*", -1);
+        if (parts.length == 1 || !name.startsWith(parts[0])) {
+            return name.equals(pattern);
+        }
+        int next = parts[0].length();
+        for (int part = 1; part < parts.length - 1; part++) {
+            int found = name.indexOf(parts[part], next);
+            if (found < 0) {
+                return false;
+            }
+            next = found + parts[part].length();
+        }
+        return name.substring(next).endsWith(parts[parts.length - 1]);
     }
 
     /**

@@ -14,9 +14,11 @@ import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.FilePosition;
 import io.lograft.metadata.access.AccessEntryValidator;
+import io.lograft.metadata.access.UnmatchedAccessFinder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +52,7 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
         WIDENING
     }
 
-    private record Edit(AccessEntry entry, Optional<FilePosition> position, String text) {
+    private record Edit(AccessEntry entry, Optional<FilePosition> position, boolean isNew, String text) {
         /** A removal has no line in a file. */
         boolean isRemoval() {
             return position.isEmpty();
@@ -64,9 +66,36 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
 
     void addSteps() {
         List<Edit> edits = edits();
+        noteUnmatched(edits);
+        long entryCount = cluster.allAccess().size();
+        for (List<Edit> step : steps(edits)) {
+            // The brokers count a step's new entries before its removals.
+            entryCount += step.stream().filter(Edit::isNew).count();
+            AccessEntryValidator.refusalOfCount(entryCount).ifPresent(failure -> {
+                throw new CliFailure(failure.code().name(), failure.message() + "; nothing was changed");
+            });
+            entryCount -= step.stream().filter(Edit::isRemoval).count();
+            add(step);
+        }
+    }
+
+    /** A role that the files list without members is no misspelling. */
+    private void noteUnmatched(List<Edit> edits) {
+        Map<String, AccessEntry> after = new HashMap<>();
+        cluster.allAccess().forEach(entry -> after.put(entry.key(), entry));
+        edits.forEach(edit -> after.compute(edit.entry().key(), (_, _) -> edit.isRemoval() ? null : edit.entry()));
+        new UnmatchedAccessFinder(after.values())
+                .warnings(files.access().stream()
+                        .map(Declarations.Entry::value)
+                        .filter(entry -> entry instanceof RoleMember
+                                || roleOf(entry).filter(files.roles()::contains).isEmpty())
+                        .toList())
+                .forEach(plan::note);
+    }
+
+    private List<List<Edit>> steps(List<Edit> edits) {
         if (bytes(edits) <= stepBytesMax) {
-            add(edits);
-            return;
+            return List.of(edits);
         }
         Set<String> sensitive = sensitiveRoles();
         Map<Part, List<Edit>> parts = edits.stream().collect(Collectors.groupingBy(edit -> partOf(edit, sensitive)));
@@ -77,9 +106,10 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
                     atomic.size() + " changes of ACLs and role members are safe only at once, and that is too many for"
                             + " one request; change the files in several runs");
         }
-        addInBatches(parts.getOrDefault(Part.NARROWING, List.of()));
-        add(atomic);
-        addInBatches(parts.getOrDefault(Part.WIDENING, List.of()));
+        List<List<Edit>> steps = batches(parts.getOrDefault(Part.NARROWING, List.of()));
+        steps.add(atomic);
+        steps.addAll(batches(parts.getOrDefault(Part.WIDENING, List.of())));
+        return steps;
     }
 
     private List<Edit> edits() {
@@ -94,13 +124,14 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
                 edits.add(new Edit(
                         entry,
                         Optional.of(declared.position()),
+                        present == null,
                         present == null ? "add: " + entry : present + " -> " + entry));
             }
         }
         Set<String> named = namedPrincipals();
         for (AccessEntry entry : unlisted.values()) {
             if (isPruned(entry, named)) {
-                edits.add(new Edit(entry, Optional.empty(), "remove: " + entry));
+                edits.add(new Edit(entry, Optional.empty(), false, "remove: " + entry));
             }
         }
         return edits;
@@ -181,18 +212,20 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
         return edits.stream().mapToLong(Edit::bytes).sum();
     }
 
-    private void addInBatches(List<Edit> edits) {
+    private List<List<Edit>> batches(List<Edit> edits) {
+        List<List<Edit>> batches = new ArrayList<>();
         int start = 0;
         long bytes = 0;
         for (int next = 0; next < edits.size(); next++) {
             if (bytes + edits.get(next).bytes() > stepBytesMax) {
-                add(edits.subList(start, next));
+                batches.add(edits.subList(start, next));
                 start = next;
                 bytes = 0;
             }
             bytes += edits.get(next).bytes();
         }
-        add(edits.subList(start, edits.size()));
+        batches.add(edits.subList(start, edits.size()));
+        return batches;
     }
 
     private void add(List<Edit> edits) {

@@ -13,7 +13,10 @@ final class ApplyPlanBuilder {
     enum Phase {
         /** A default that keeps more records must apply before a topic begins to inherit it. */
         HARMLESS_SETTINGS,
-        TOPICS,
+        /** Steps of one kind stand together, so that they can be sent together. */
+        NEW_TOPICS,
+        TOPIC_SETTINGS,
+        NEW_PARTITIONS,
         SUBJECTS,
         /** A queue needs its topics. */
         QUEUES,

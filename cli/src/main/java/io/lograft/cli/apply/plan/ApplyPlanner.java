@@ -15,7 +15,7 @@ public final class ApplyPlanner {
 
     static ApplyPlan plan(Declarations files, ClusterSnapshot cluster, PruneMode mode, int accessStepBytesMax) {
         ApplyPlanBuilder plan = new ApplyPlanBuilder(mode);
-        SettingsDifference defaults = new ClusterSettingsPlanner(files, cluster, plan).addSteps();
+        ClusterSettingsPlanner.Change defaults = new ClusterSettingsPlanner(files, cluster, plan).addSteps();
         TopicChangePlanner topics = new TopicChangePlanner(files, cluster, defaults, plan);
         topics.addSteps();
         new SubjectChangePlanner(files, cluster.registry(), plan).addSteps();

@@ -7,10 +7,12 @@ import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.model.OwnedNames;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -22,8 +24,14 @@ import java.util.function.Predicate;
  * so a policy that changed first could refuse a step half way through the run.
  */
 record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, ApplyPlanBuilder plan) {
-    /** Adds the steps, and returns the whole change. */
-    SettingsDifference addSteps() {
+    /**
+     * The change of the settings of all brokers.
+     *
+     * @param early the part that is made before the topics change
+     */
+    record Change(SettingsDifference early, SettingsDifference whole) {}
+
+    Change addSteps() {
         SettingsDifference all = SettingsDifference.toReach(
                         DeclaredSettings.CLUSTER,
                         Declarations.plain(files.settings()),
@@ -32,9 +40,20 @@ record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, Apply
         all.set().keySet().forEach(this::check);
         Predicate<String> isRestricting =
                 key -> TopicPolicySettingTable.has(key) || !losses(all, key).isEmpty();
-        add(ApplyPlanBuilder.Phase.HARMLESS_SETTINGS, all.only(isRestricting.negate()));
+        Change change = new Change(all.only(isRestricting.negate()), all);
+        add(ApplyPlanBuilder.Phase.HARMLESS_SETTINGS, change.early());
         add(ApplyPlanBuilder.Phase.RESTRICTING_SETTINGS, all.only(isRestricting));
-        return all;
+        files.settings().keySet().forEach(this::noteOverrides);
+        return change;
+    }
+
+    private void noteOverrides(String key) {
+        cluster.brokers().stream()
+                .filter(broker -> broker.ownKeys().contains(key))
+                .forEach(broker -> plan.note("broker " + broker.id() + " has its own " + key
+                        + ", which overrides that of the files; lograft broker config " + broker.id() + " --remove "
+                        + key
+                        + " ends that"));
     }
 
     private List<String> pruned() {
@@ -64,10 +83,13 @@ record ClusterSettingsPlanner(Declarations files, ClusterSnapshot cluster, Apply
     }
 
     private List<String> losses(SettingsDifference difference, String key) {
-        return RecordLossRules.ofDefault(
-                SettingTable.ofBrokers().get(key),
-                Optional.ofNullable(cluster.settings().effective().get(key)),
-                Optional.ofNullable(difference.set().get(key)));
+        Setting<?> setting = SettingTable.ofBrokers().get(key);
+        InheritedSettings before = new InheritedSettings(cluster.brokers());
+        InheritedSettings after = new InheritedSettings(cluster.brokers(), difference);
+        return before.losses(broker -> RecordLossRules.ofDefault(
+                setting,
+                Optional.ofNullable(before.at(broker, Map.of()).get(setting.topicKey())),
+                Optional.ofNullable(after.at(broker, Map.of()).get(setting.topicKey()))));
     }
 
     private void add(ApplyPlanBuilder.Phase phase, SettingsDifference part) {

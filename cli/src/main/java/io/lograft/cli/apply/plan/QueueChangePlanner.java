@@ -88,7 +88,10 @@ record QueueChangePlanner(
         boolean recreatesDeadLetterTopic = present.missingTopics().contains(deadLetters)
                 && !config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)
                 && topics.declared(deadLetters).isEmpty();
-        if (config.isEmpty() && added.isEmpty() && !recreatesDeadLetterTopic) {
+        boolean renewsChoice = present.areDeadLettersDenied()
+                && !recreatesDeadLetterTopic
+                && !config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC);
+        if (config.isEmpty() && added.isEmpty() && !recreatesDeadLetterTopic && !renewsChoice) {
             return;
         }
         Stream<String> remaining = present.topics().stream()
@@ -103,6 +106,17 @@ record QueueChangePlanner(
                             new ApplyChange.AlterQueue(
                                     queue.name(), Map.of(QueueKeys.DEAD_LETTER_TOPIC, deadLetters), Set.of()),
                             "create the missing dead-letter topic " + deadLetters + " of queue " + queue.name()));
+        }
+        if (renewsChoice) {
+            add(
+                    queue,
+                    ApplyStep.of(
+                                    new ApplyChange.AlterQueue(
+                                            queue.name(), Map.of(QueueKeys.DEAD_LETTER_TOPIC, deadLetters), Set.of()),
+                                    "let queue " + queue.name() + " write dead letters again")
+                            .withDetails(List.of("the user who chose " + deadLetters
+                                    + " has lost a right; from now on, your rights count"))
+                            .withLosses(lossesOfDeadLetters(queue, deadLetters)));
         }
         boolean choosesTopic = config.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC);
         if (!config.isEmpty()) {
@@ -127,7 +141,7 @@ record QueueChangePlanner(
                             .withDetails(List.of("topics: " + String.join(", ", added)))
                             .withLosses(lossesOfDeadLetters(queue, deadLetters)));
         }
-        if (!added.isEmpty() || choosesTopic) {
+        if (!added.isEmpty() || choosesTopic || renewsChoice) {
             restoreDeclaredSettings(queue, deadLetters);
         }
     }
@@ -139,9 +153,10 @@ record QueueChangePlanner(
         List<String> removed = new ArrayList<>();
         for (String key :
                 NewQueueDefaults.deviations(present, cluster.settings()).keySet()) {
-            if (!wanted.containsKey(key)
-                    && !key.equals(QueueKeys.DEAD_LETTER_TOPIC)
-                    && plan.mayPrune("setting " + key + " of queue " + queue.name())) {
+            String what = "setting " + key + " of queue " + queue.name();
+            if (!wanted.containsKey(key) && key.equals(QueueKeys.DEAD_LETTER_TOPIC)) {
+                plan.keep(what, "its topic may have letters to redrive");
+            } else if (!wanted.containsKey(key) && plan.mayPrune(what)) {
                 if (defaults.containsKey(key)) {
                     wanted.put(key, defaults.get(key));
                 } else {
@@ -197,16 +212,8 @@ record QueueChangePlanner(
         }
     }
 
-    /** Of the changes by which brokers fit a queue's own dead-letter topic, only the end of its compaction can delete. */
     private List<String> lossesOfDeadLetters(Declarations.Queue queue, String deadLetters) {
-        boolean isOnlyCompacted = cluster.topics().containsKey(deadLetters)
-                && topics.settingsOf(deadLetters)
-                        .flatMap(RetentionSettingTable.CLEANUP_POLICY::ofTopic)
-                        .filter(Set.of(RetentionSettingTable.COMPACT)::equals)
-                        .isPresent();
-        return isOnlyCompacted && isOwnTopic(queue, deadLetters)
-                ? List.of("the records of " + deadLetters + " beyond its retention, as it gets cleanup.policy: delete")
-                : List.of();
+        return isOwnTopic(queue, deadLetters) ? topics.lossesOfFitting(deadLetters) : List.of();
     }
 
     private static boolean isOwnTopic(Declarations.Queue queue, String deadLetters) {

@@ -7,6 +7,7 @@ import io.lograft.metadata.setting.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the changes of settings that can delete records. Values are plain and stand under their topic keys. An unknown
- * value, as a default that the user may not read, is taken for the worst one.
+ * Finds the changes of settings that can delete records. Values are plain and stand under their topic keys. A value is
+ * unknown if it comes from the file of a broker that is down. It then is the same before and after, and otherwise is
+ * taken for the worst one.
  */
 final class RecordLossRules {
     private static final String POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
@@ -58,7 +60,7 @@ final class RecordLossRules {
             return deleted + " "
                     + (after.containsKey(key)
                             ? DeclaredSettings.TOPIC.readable(key, after.get(key))
-                            : "the default of " + key);
+                            : "the unknown default of " + key);
         }
     }
 
@@ -69,13 +71,18 @@ final class RecordLossRules {
         List<String> losses = new ArrayList<>();
         Set<String> was = policy(before, Set.of());
         Set<String> will = policy(after, Set.of(RetentionSettingTable.DELETE, RetentionSettingTable.COMPACT));
+        if (Objects.equals(before.get(POLICY), after.get(POLICY))) {
+            was.addAll(will);
+        }
         if (will.contains(RetentionSettingTable.COMPACT) && !was.contains(RetentionSettingTable.COMPACT)) {
             losses.add("all but the newest record of each key");
             will.remove(RetentionSettingTable.COMPACT);
         }
         for (Limit limit : LIMITS) {
             long former = was.contains(limit.policy()) ? limit.in(before, Long.MAX_VALUE) : Long.MAX_VALUE;
-            if (will.contains(limit.policy()) && limit.in(after, -1) < former) {
+            String key = limit.setting().topicKey();
+            boolean isSame = was.contains(limit.policy()) && Objects.equals(before.get(key), after.get(key));
+            if (!isSame && will.contains(limit.policy()) && limit.in(after, -1) < former) {
                 losses.add(limit.loss(after));
             }
         }
@@ -88,6 +95,9 @@ final class RecordLossRules {
 
     /** Returns what the topics that inherit a setting can lose if its default changes. They may have any policy. */
     static List<String> ofDefault(Setting<?> setting, Optional<String> before, Optional<String> after) {
+        if (before.equals(after)) {
+            return List.of();
+        }
         String key = setting.topicKey();
         Map<String, String> was = before.map(value -> Map.of(key, value)).orElse(Map.of());
         Map<String, String> will = after.map(value -> Map.of(key, value)).orElse(Map.of());

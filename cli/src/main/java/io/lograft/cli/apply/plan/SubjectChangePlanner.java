@@ -69,6 +69,7 @@ final class SubjectChangePlanner {
             configure(subject, withoutNewRestriction(subject.name(), wanted.get(subject.name())));
         }
         subjects.forEach(subject -> registerUpTo(subject, subject.versions().size()));
+        subjects.forEach(this::noteLaterVersions);
         prune();
         subjects.reversed().forEach(subject -> configure(subject, wanted.get(subject.name())));
     }
@@ -144,6 +145,25 @@ final class SubjectChangePlanner {
             known.add(register(subject, version, version.definition().withReferences(references)));
         }
         return known;
+    }
+
+    /** Clients that use a subject's latest version would not get the schema that the files have last. */
+    private void noteLaterVersions(Declarations.Subject subject) {
+        if (subject.versions().isEmpty()) {
+            return;
+        }
+        int last = numbers.get(subject.name()).getLast();
+        registry.versionsOf(subject.name()).stream()
+                .filter(SchemaSearch.VersionFilter.LIVE)
+                .mapToInt(version -> version.name().number())
+                .max()
+                .stream()
+                .filter(latest -> latest > last)
+                .forEach(latest ->
+                        plan.note("the last schema of " + subject.name().title() + " in the files is version "
+                                + last + ", but version " + latest
+                                + " stays the latest; apply deletes no single version, so use"
+                                + " lograft schema delete"));
     }
 
     private SchemaReference resolve(SubjectName referrer, Declarations.Reference reference) {

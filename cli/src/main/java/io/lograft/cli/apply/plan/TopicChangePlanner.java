@@ -15,9 +15,6 @@ import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
-import io.lograft.metadata.setting.RetentionSettingTable;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -32,22 +29,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * Plans the creation, change and deletion of topics.
- *
- * @param defaults how the same plan changes the settings of all brokers
- */
-record TopicChangePlanner(
-        Declarations files, ClusterSnapshot cluster, SettingsDifference defaults, ApplyPlanBuilder plan) {
+/** Plans the creation, change and deletion of topics. */
+final class TopicChangePlanner {
     private static final String TAKES_DEAD_LETTERS = QueueSettingTable.TAKES_DEAD_LETTERS.topicKey();
-    private static final String CLEANUP_POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
+    private static final String READ_ONLY = TopicSettingTable.READ_ONLY.topicKey();
 
     /** Brokers, mirrors and reassignments put these on topics, so their absence from a file means nothing. */
     private static final Set<String> NEVER_PRUNED = Set.of(
             RemoteStorageSettingTable.REMOTE_STORAGE.topicKey(),
-            TopicSettingTable.READ_ONLY.topicKey(),
+            READ_ONLY,
             KafkaCompatibilitySettingTable.LEADER_THROTTLED_REPLICAS.topicKey(),
             KafkaCompatibilitySettingTable.FOLLOWER_THROTTLED_REPLICAS.topicKey());
+
+    private final Declarations files;
+    private final ClusterSnapshot cluster;
+    private final ApplyPlanBuilder plan;
+    private final TopicLossPlanner losses;
+    private final Map<String, Declarations.Topic> declaredByName;
+
+    TopicChangePlanner(
+            Declarations files,
+            ClusterSnapshot cluster,
+            ClusterSettingsPlanner.Change defaults,
+            ApplyPlanBuilder plan) {
+        this.files = files;
+        this.cluster = cluster;
+        this.plan = plan;
+        this.losses = new TopicLossPlanner(cluster, defaults, plan);
+        this.declaredByName =
+                files.topics().stream().collect(Collectors.toMap(Declarations.Topic::name, topic -> topic));
+    }
 
     void addSteps() {
         for (Declarations.Topic topic : files.topics()) {
@@ -77,7 +88,12 @@ record TopicChangePlanner(
                 topic,
                 ApplyStep.of(new ApplyChange.CreateTopic(definition), "create topic " + topic.name())
                         .withDetails(details)
-                        .withWarnings(config.unitWarnings()));
+                        .withWarnings(config.unitWarnings())
+                        .withWarnings(
+                                cluster.restorableTopics().contains(topic.name())
+                                        ? List.of("the new topic is empty; if you want the deleted one, run: lograft"
+                                                + " topic restore " + topic.name())
+                                        : List.of()));
     }
 
     /** Before metadata version 5 a broker drops some settings without an error, and each run would set them again. */
@@ -97,6 +113,10 @@ record TopicChangePlanner(
         if (present.mirror().isPresent()) {
             changeCopy(topic, present, config, partitionCount);
             return;
+        }
+        if (Boolean.parseBoolean(present.own().get(READ_ONLY))
+                && !topic.config().containsKey(READ_ONLY)) {
+            plan.keep("setting " + READ_ONLY + " of topic " + topic.name(), "only " + READ_ONLY + ": false ends it");
         }
         if (!config.isEmpty()) {
             alter(topic, present, config);
@@ -192,85 +212,21 @@ record TopicChangePlanner(
                 && !NEVER_PRUNED.contains(key)
                 && !isAlwaysStored(key)
                 && !isDerived
-                && !takesDeadLetters(present.effective())
+                && !takesDeadLetters(present.own())
                 && !takesDeadLetters(declared)
                 && (present.mirror().isEmpty() || MirroredTopicSettingFilter.isClusterLocal(key));
     }
 
     private void alter(Declarations.Topic topic, ClusterSnapshot.Topic present, SettingsDifference config) {
         checkVersion(topic, config);
-        suspendFormerDefaults(present, config);
         add(
                 topic,
                 ApplyStep.of(
                                 new ApplyChange.AlterTopic(topic.name(), config.set(), config.remove()),
                                 "change topic " + topic.name())
                         .withDetails(config.details(present.effective()))
-                        .withLosses(RecordLossRules.ofTopic(present.effective(), effectiveAfter(present, config)))
+                        .withLosses(losses.plan(present, config))
                         .withWarnings(config.unitWarnings()));
-    }
-
-    /**
-     * A new default cleanup policy, and a default that goes back to the brokers' files, may keep more records or fewer.
-     * They change after the topics. If this topic could lose records to the former value meanwhile, an earlier step
-     * replaces that value with one that keeps all records.
-     */
-    private void suspendFormerDefaults(ClusterSnapshot.Topic present, SettingsDifference config) {
-        Map<String, String> meanwhile = effectiveAfter(present, config);
-        Map<String, String> atBest = new HashMap<>(meanwhile);
-        Map<String, String> suspended = new TreeMap<>();
-        RecordLossRules.VALUES_THAT_KEEP_ALL.forEach((key, keepsAll) -> {
-            Setting<?> setting = SettingTable.ofTopics().get(key);
-            Optional<String> former =
-                    Optional.ofNullable(cluster.settings().effective().get(setting.key()));
-            Optional<String> next = Optional.ofNullable(defaults.set().get(setting.key()));
-            boolean inherits = config.remove().contains(key)
-                    || !(present.own().containsKey(key) || config.set().containsKey(key));
-            boolean isUndecided =
-                    defaults.remove().contains(setting.key()) || (key.equals(CLEANUP_POLICY) && next.isPresent());
-            if (inherits
-                    && isUndecided
-                    && !RecordLossRules.ofDefault(setting, former, next).isEmpty()) {
-                suspended.put(setting.key(), keepsAll);
-                meanwhile.put(key, former.orElse(keepsAll));
-                atBest.put(key, next.orElse(keepsAll));
-            }
-        });
-        if (!RecordLossRules.ofTopic(present.effective(), atBest)
-                .containsAll(RecordLossRules.ofTopic(present.effective(), meanwhile))) {
-            SettingsDifference change = SettingsDifference.toReach(DeclaredSettings.CLUSTER, suspended, Map.of());
-            plan.addOnce(
-                    ApplyPlanBuilder.Phase.HARMLESS_SETTINGS,
-                    ApplyStep.of(
-                                    new ApplyChange.AlterSettings(suspended, Set.of()),
-                                    "keep all records until the topics are changed")
-                            .withDetails(change.details(cluster.settings().effective())));
-        }
-    }
-
-    /** Returns the settings that will apply to the topic. A default that is not known has no entry. */
-    private Map<String, String> effectiveAfter(ClusterSnapshot.Topic present, SettingsDifference config) {
-        Map<String, String> after = new HashMap<>(present.effective());
-        SettingTable.ofTopics().forEach((key, setting) -> {
-            boolean inheritsChange = !present.own().containsKey(key)
-                    && defaults.keys().anyMatch(setting.keys().broker()::equals);
-            if (inheritsChange || config.remove().contains(key)) {
-                after.compute(key, (_, _) -> inherited(setting).orElse(null));
-            }
-        });
-        after.putAll(config.set());
-        return after;
-    }
-
-    private Optional<String> inherited(Setting<?> setting) {
-        String key = setting.keys().broker();
-        if (key.isEmpty()) {
-            return setting.defaultText();
-        }
-        return defaults.remove().contains(key)
-                ? Optional.empty()
-                : Optional.ofNullable(defaults.set()
-                        .getOrDefault(key, cluster.settings().effective().get(key)));
     }
 
     private void grow(Declarations.Topic topic, int presentCount, int count) {
@@ -292,13 +248,16 @@ record TopicChangePlanner(
     }
 
     private void add(Declarations.Topic topic, ApplyStep step) {
-        plan.add(ApplyPlanBuilder.Phase.TOPICS, step.at(topic.position()));
+        ApplyPlanBuilder.Phase phase = switch (step.change()) {
+            case ApplyChange.CreateTopic _ -> ApplyPlanBuilder.Phase.NEW_TOPICS;
+            case ApplyChange.AddPartitions _ -> ApplyPlanBuilder.Phase.NEW_PARTITIONS;
+            default -> ApplyPlanBuilder.Phase.TOPIC_SETTINGS;
+        };
+        plan.add(phase, step.at(topic.position()));
     }
 
     Optional<Declarations.Topic> declared(String name) {
-        return files.topics().stream()
-                .filter(topic -> topic.name().equals(name))
-                .findFirst();
+        return Optional.ofNullable(declaredByName.get(name));
     }
 
     /** Returns a topic's present or inherited settings with the declared ones on top; empty if it will not exist. */
@@ -308,15 +267,21 @@ record TopicChangePlanner(
         if (present == null && declared.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, String> settings = new HashMap<>();
-        if (present == null) {
-            SettingTable.ofTopics()
-                    .forEach((key, setting) -> inherited(setting).ifPresent(value -> settings.put(key, value)));
-        } else {
-            settings.putAll(present.effective());
-        }
+        Map<String, String> settings =
+                new HashMap<>(present == null ? losses.defaultsOfNewTopic() : present.effective());
         declared.ifPresent(topic -> settings.putAll(Declarations.plain(topic.config())));
         return Optional.of(settings);
+    }
+
+    /** Returns what a queue's own dead-letter topic can lose when a broker fits it to the queue's sources. */
+    List<String> lossesOfFitting(String name) {
+        ClusterSnapshot.Topic present = cluster.topics().get(name);
+        if (present == null) {
+            return List.of();
+        }
+        Map<String, String> own = new HashMap<>(present.own());
+        declared(name).ifPresent(topic -> own.putAll(Declarations.plain(topic.config())));
+        return losses.ofFitting(name, own);
     }
 
     static boolean takesDeadLetters(Map<String, String> settings) {
@@ -325,13 +290,11 @@ record TopicChangePlanner(
 
     /** Plans the deletions. {@code queuesByTopic} has the topics that a remaining queue reads. */
     void prune(Map<String, String> queuesByTopic) {
-        Set<String> declared =
-                files.topics().stream().map(Declarations.Topic::name).collect(Collectors.toSet());
         for (ClusterSnapshot.Topic topic : cluster.topics().values()) {
             if (files.owned().has(OwnedNames.Kind.TOPICS, topic.name())
-                    && !declared.contains(topic.name())
+                    && !declaredByName.containsKey(topic.name())
                     && !topic.isInternal()
-                    && !takesDeadLetters(topic.effective())
+                    && !takesDeadLetters(topic.own())
                     && plan.hasSection(files, DeclarationSection.TOPICS, "topic " + topic.name())) {
                 reasonToKeep(topic, queuesByTopic)
                         .ifPresentOrElse(why -> plan.keep("topic " + topic.name(), why), () -> delete(topic));

@@ -141,6 +141,12 @@ class DeclarationFileReaderTest {
             acls:;- principal: a;  deny: read;  resources: group:a, group:b | 4: resources has a comma
             acls:;- principal: a;  allow: read;  resources: t;  host:       | 5: host has no value
             owns: {topics: [a*b]}                                  | 1: 'a*b' is neither a name nor a prefix
+            owns: {topics: ['shop/*']}                             | 1: 'shop/*' can never match
+            owns: {topics: ['!shop.*']}                            | 1: the files except some topics, but own none
+            owns: {settings: [retention.ms]}                       | 1: 'retention.ms' can never match
+            owns: {users: ['Role:shop']}                           | 1: 'Role:shop' can never match
+            apiVersion: kafka.strimzi.io/v1;kind: KafkaTopic       | 1: 'apiVersion' belongs to the format of another tool
+            topics:;  orders:;    partitions: 1                    | 1: 'topics' belongs to the format of another tool
             queues: [{name: q}]                                    | 1: a queue needs the field 'topics'
             subjects: [{name: s, schema: {type: int}}]             | 1: schema must be text
             subjects: [{name: s, file: missing.avsc}]              | 1: cannot read missing.avsc: no such file
@@ -167,9 +173,18 @@ class DeclarationFileReaderTest {
         IntStream.range(1, 40)
                 .forEach(level -> doubling.append("x-%d: &a%<d [*a%d, *a%<d]\n".formatted(level, level - 1)));
         Path file = Files.writeString(directory.resolve("f"), doubling);
-        assertThatThrownBy(() -> read(file)).hasMessageContaining("the aliases expand to more than");
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("all that their aliases stand for");
         Files.writeString(file, "[".repeat(100_000));
         assertThatThrownBy(() -> read(file)).hasMessageContaining("levels deep");
+    }
+
+    @Test
+    void theLimitsCountForAllFilesOfARun() throws IOException {
+        String half = "#".repeat(DeclarationSizeLimits.BYTES_MAX / 2);
+        Files.writeString(directory.resolve("a.yaml"), "topics: []");
+        Files.writeString(directory.resolve("b.yaml"), half);
+        Files.writeString(directory.resolve("c.yaml"), half);
+        assertThatThrownBy(() -> read(directory)).hasMessageContaining("c.yaml: the files of a run may have 32 MiB");
     }
 
     @Test

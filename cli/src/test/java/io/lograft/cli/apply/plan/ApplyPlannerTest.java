@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
@@ -13,12 +14,15 @@ import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
+import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,7 @@ class ApplyPlannerTest {
     void aTopicDoesNotInheritADefaultThatTheSameRunRemoves() {
         ModelCluster cluster =
                 ModelCluster.of("{settings: {log.retention.ms: 1h}, topics: [{name: t, config: {retention.ms: 7d}}]}");
+        cluster.isSecondDown = true;
         assertThat(cluster.plan("{owns: {settings: '*'}, settings: {}, topics: [{name: t}]}", PruneMode.ALL)
                         .steps())
                 .extracting(ApplyStep::change)
@@ -79,6 +84,98 @@ class ApplyPlannerTest {
                         new ApplyChange.AlterSettings(Map.of("log.retention.ms", "-1"), Set.of()),
                         new ApplyChange.AlterTopic("t", Map.of(), Set.of("retention.ms")),
                         new ApplyChange.AlterSettings(Map.of(), Set.of("log.retention.ms")));
+    }
+
+    @Test
+    void aLossAtOneBrokerNamesThatBroker() {
+        ModelCluster cluster =
+                ModelCluster.of("{settings: {log.retention.ms: -1}, topics: [{name: t, config: {retention.ms: 30d}}]}");
+        cluster.secondOwn = Map.of("log.retention.ms", "3600000");
+        assertThat(cluster.plan("topics: [{name: t}]", PruneMode.ALL)
+                        .steps()
+                        .getFirst()
+                        .losses())
+                .containsExactly("records older than 1h, at broker 2");
+    }
+
+    @Test
+    void aBrokerThatIsDownMattersOnlyIfItsDefaultBeginsOrEndsToApply() {
+        ModelCluster cluster = ModelCluster.of("topics: [{name: t, config: {retention.ms: 1d}}]");
+        cluster.isSecondDown = true;
+        assertThat(cluster.plan("topics: [{name: t, config: {retention.ms: 2d}}]", PruneMode.ALL)
+                        .steps()
+                        .getFirst()
+                        .losses())
+                .isEmpty();
+        assertThat(cluster.plan("topics: [{name: t}]", PruneMode.ALL)
+                        .steps()
+                        .getFirst()
+                        .losses())
+                .containsExactly("records older than the unknown default of retention.ms, at broker 2");
+    }
+
+    @Test
+    void anExceptedNameIsNotOwned() {
+        ModelCluster cluster = ModelCluster.of("topics: [{name: a.in}, {name: a.app-1}, {name: a.x-changelog}]");
+        cluster.apply("{owns: {topics: [a.*, '!a.app-*', '!*-changelog']}, topics: []}", PruneMode.ALL);
+        assertThat(cluster.topics).containsOnlyKeys("a.app-1", "a.x-changelog");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            acls: [{principal: 'Role:biling', deny: read, resources: t}]  | role biling has no members
+            acls: [{principal: billing, deny: read, resources: t}]        | write Role:billing
+            quotas: [{user: billing, config: {producer_byte_rate: 1MB}}]  | a quota does not apply
+            roles: [{name: admn, members: [ann]}]                         | role admn has no ACLs
+            acls: [{principal: 'Role:billing', deny: read, resources: t}] |
+            acls: [{principal: bob, deny: read, resources: t}]            |
+            """)
+    void anEntryThatMatchesNobodyGetsANote(String file, String note) {
+        List<String> notes =
+                ModelCluster.of("roles: [{name: billing, members: [ann]}]")
+                        .plan(file, PruneMode.NOTHING)
+                        .notes()
+                        .stream()
+                        .filter(one -> !one.contains("is kept"))
+                        .toList();
+        assertThat(notes).hasSize(note == null ? 0 : 1).allMatch(one -> one.contains(note));
+    }
+
+    @Test
+    void aPlanMeetsTheClustersLimitOfEntries() {
+        ModelCluster cluster = new ModelCluster();
+        IntStream.range(0, AccessEntryValidator.ENTRIES_MAX)
+                .mapToObj(number -> new BlockedUser("u" + number))
+                .forEach(block -> cluster.access.put(block.key(), block));
+        assertThatThrownBy(() -> cluster.plan("acls: [{principal: a, allow: read, resources: t}]", PruneMode.NOTHING))
+                .hasMessageContaining("at most 50000");
+    }
+
+    @Test
+    void aQueueWhoseDeadLettersAreDeniedGetsItsTopicAgain() {
+        String file = "{topics: [{name: t}], queues: [{name: q, topics: [t]}]}";
+        ModelCluster cluster = ModelCluster.of(file);
+        cluster.queuesWithDeniedLetters.add("q");
+        assertThat(cluster.apply(file, PruneMode.NOTHING).queuesWithDeniedLetters)
+                .isEmpty();
+    }
+
+    @Test
+    void onlyIndependentStepsOfOneKindShareABatch() {
+        List<ApplyStep> steps = ModelCluster.of("topics: [{name: a}, {name: b}]")
+                .plan("""
+                        topics:
+                          - {name: a, partitions: 2, config: {retention.ms: 9d}}
+                          - {name: c}
+                          - {name: b, partitions: 2, config: {retention.ms: 9d}}
+                          - {name: d}
+                          - {name: large, partitions: 999}
+                        """, PruneMode.NOTHING)
+                .steps();
+        assertThat(ApplyStepBatches.of(steps))
+                .extracting(batch ->
+                        batch.stream().map(step -> step.change().name()).collect(Collectors.joining()))
+                .containsExactly("cd", "large", "ab", "a", "b");
     }
 
     @Test
@@ -236,6 +333,20 @@ class ApplyPlannerTest {
                 """);
         ApplyPlan plan = cluster.plan("queues: [{name: q, topics: [t]}]", PruneMode.NOTHING);
         assertThat(plan.steps().getFirst().losses()).singleElement().asString().contains("dlq.q");
+    }
+
+    @Test
+    void aDeadLetterTopicCanLoseRecordsToANewSourceOnlyIfTheBrokersDiffer() {
+        ModelCluster cluster = ModelCluster.of("{topics: [{name: a}, {name: b}], queues: [{name: q, topics: [a]}]}");
+        String file = "queues: [{name: q, topics: [a, b]}]";
+        assertThat(cluster.plan(file, PruneMode.NOTHING).steps().getFirst().losses())
+                .isEmpty();
+
+        cluster.secondOwn = Map.of("log.retention.ms", "1000");
+        assertThat(cluster.plan(file, PruneMode.NOTHING).steps().getFirst().losses())
+                .singleElement()
+                .asString()
+                .contains("dlq.q beyond the retention.ms of its sources");
     }
 
     @Test

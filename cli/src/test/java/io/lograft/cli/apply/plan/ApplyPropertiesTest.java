@@ -9,6 +9,7 @@ import io.lograft.access.RoleMember;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.OwnedNames;
 import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
@@ -43,10 +44,11 @@ class ApplyPropertiesTest {
     private static void forEachCase(long seed, Property property) {
         RandomDeclarations random = new RandomDeclarations(new Random(seed));
         for (int round = 0; round < CASES; round++) {
-            property.check(
-                    ModelCluster.of(random.file(1)),
-                    random.owns() + random.file(2),
-                    random.one(List.of(PruneMode.values())));
+            ModelCluster cluster = ModelCluster.of(random.file(1));
+            cluster.secondFile = random.brokerValues();
+            cluster.secondOwn = random.one(List.of(Map.<String, String>of(), random.brokerValues()));
+            cluster.isSecondDown = random.one(List.of(false, false, true));
+            property.check(cluster, random.owns() + random.file(2), random.one(List.of(PruneMode.values())));
         }
     }
 
@@ -104,18 +106,18 @@ class ApplyPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void betweenTwoStepsNoTopicKeepsRecordsForLessTimeThanBeforeAndAfter(long seed) {
+    void noStepKeepsFewerRecordsAtAnyBrokerUnlessItSaysSoAndTheFilesAskForIt(long seed) {
         forEachCase(seed, (cluster, file, mode) -> {
             Map<String, Long> before = retentions(cluster);
             Map<String, Long> after = retentions(cluster.copy().apply(file, mode));
+            Map<String, Long> least = new HashMap<>();
             for (ApplyStep step : cluster.plan(file, mode).steps()) {
-                Map<String, Long> former = retentions(cluster);
+                retentions(cluster).forEach((topic, kept) -> least.merge(topic, kept, Math::min));
                 cluster.execute(step);
-                retentions(cluster).forEach((topic, ms) -> {
+                retentions(cluster).forEach((topic, kept) -> {
                     if (before.containsKey(topic) && after.containsKey(topic)) {
-                        assertThat(ms).as(file).isGreaterThanOrEqualTo(Math.min(before.get(topic), after.get(topic)));
-                        assertThat(ms >= Math.min(former.get(topic), before.get(topic))
-                                        || !step.losses().isEmpty())
+                        assertThat(kept).as(file).isGreaterThanOrEqualTo(Math.min(before.get(topic), after.get(topic)));
+                        assertThat(kept >= least.get(topic) || !step.losses().isEmpty())
                                 .as("%s names its loss in%n%s", step.title(), file)
                                 .isTrue();
                     }
@@ -124,14 +126,57 @@ class ApplyPropertiesTest {
         });
     }
 
+    /** Returns how much each topic keeps at each broker: by time, by size, and whether it keeps overwritten records. */
     private static Map<String, Long> retentions(ModelCluster cluster) {
         Map<String, Long> retentions = new HashMap<>();
-        cluster.snapshot().topics().forEach((name, topic) -> {
-            long ms = Long.parseLong(topic.effective().get("retention.ms"));
-            boolean deletes = ms >= 0 && topic.effective().get("cleanup.policy").contains("delete");
-            retentions.put(name, deletes ? ms : Long.MAX_VALUE);
-        });
+        for (String name : cluster.topics.keySet()) {
+            List<Map<String, String>> atBrokers = cluster.settingsAtBrokers(name);
+            for (int broker = 0; broker < atBrokers.size(); broker++) {
+                String policy = atBrokers.get(broker).get("cleanup.policy");
+                for (String key : List.of("retention.ms", "retention.bytes")) {
+                    long limit = Long.parseLong(atBrokers.get(broker).get(key));
+                    boolean deletes = limit >= 0 && policy.contains("delete");
+                    retentions.put(name + " " + broker + " " + key, deletes ? limit : Long.MAX_VALUE);
+                }
+                retentions.put(name + " " + broker + " overwritten", policy.contains("compact") ? 0L : 1L);
+            }
+        }
         return retentions;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void afterARunEachDifferenceThatRemainsHasANote(long seed) {
+        forEachCase(seed, (cluster, file, mode) -> {
+            Declarations files = ModelCluster.parse(file);
+            List<String> notes = cluster.apply(file, mode).plan(file, mode).notes();
+            List<String> differences = new ArrayList<>();
+            cluster.secondOwn.keySet().stream()
+                    .filter(files.settings()::containsKey)
+                    .forEach(key -> differences.add("broker 2 has its own " + key));
+            files.topics().stream()
+                    .filter(topic -> !topic.name().startsWith("dlq."))
+                    .forEach(topic -> cluster.topics.get(topic.name()).own().keySet().stream()
+                            .filter(key -> !topic.config().containsKey(key))
+                            .forEach(key -> differences.add(key + " of topic " + topic.name())));
+            files.queues()
+                    .forEach(queue -> cluster.queues.get(queue.name()).topics().stream()
+                            .filter(topic -> !queue.topics().contains(topic))
+                            .forEach(topic -> differences.add(topic + " of queue " + queue.name())));
+            files.subjects().stream()
+                    .filter(subject -> !cluster.latestSchema(subject.name())
+                            .contains(firstField(subject.versions().getLast())))
+                    .forEach(subject ->
+                            differences.add("last schema of " + subject.name().title()));
+            assertThat(differences)
+                    .as("%s%n%s", notes, file)
+                    .allMatch(difference -> notes.stream().anyMatch(note -> note.contains(difference)));
+        });
+    }
+
+    /** The versions of a subject differ in that field. */
+    private static String firstField(Declarations.Schema version) {
+        return version.definition().text().replaceFirst(".*(\"f[0-9]\").*", "$1");
     }
 
     @ParameterizedTest

@@ -7,7 +7,9 @@ import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaDeletionRequest;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
+import io.lograft.broker.schema.registry.SchemaSearch;
 import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.cli.apply.file.DeclarationParser;
@@ -16,6 +18,7 @@ import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.client.NewTopic;
+import io.lograft.client.TopicSettingsDescription;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.command.Feature;
@@ -24,8 +27,10 @@ import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.TopicId;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +52,12 @@ final class ModelCluster {
     final SortedMap<String, ClusterSnapshot.Topic> topics = new TreeMap<>();
     final SortedMap<String, ClusterSnapshot.Queue> queues = new TreeMap<>();
     final SortedMap<String, AccessEntry> access = new TreeMap<>();
+    /** A second broker has these values in its file, and those for itself at run time. */
+    Map<String, String> secondFile = Map.of();
+
+    Map<String, String> secondOwn = Map.of();
+    boolean isSecondDown;
+    final Set<String> queuesWithDeniedLetters = new HashSet<>();
     SchemaRegistryImage registry = SchemaRegistryImage.EMPTY;
     private final CachingSchemaParser parser = new CachingSchemaParser();
 
@@ -65,6 +76,9 @@ final class ModelCluster {
         copy.queues.putAll(queues);
         copy.access.putAll(access);
         copy.registry = registry;
+        copy.secondFile = secondFile;
+        copy.secondOwn = secondOwn;
+        copy.isSecondDown = isSecondDown;
         return copy;
     }
 
@@ -93,11 +107,45 @@ final class ModelCluster {
         return new ClusterSnapshot(
                 metadataVersion,
                 new ClusterSnapshot.Settings(Map.copyOf(settings), brokers, Set.of()),
+                List.of(broker(1, Map.of(), Map.of(), true), broker(2, secondFile, secondOwn, !isSecondDown)),
                 resolved,
+                Set.of(),
                 withMissingTopics(),
                 showsAllQueues,
                 registry,
                 List.copyOf(access.values()));
+    }
+
+    /** Returns the settings that a topic has at each broker. */
+    List<Map<String, String>> settingsAtBrokers(String topic) {
+        return Stream.of(broker(1, Map.of(), Map.of(), true), broker(2, secondFile, secondOwn, true))
+                .map(broker -> {
+                    Map<String, String> values = new HashMap<>();
+                    broker.defaults().forEach((key, one) -> one.value().ifPresent(value -> values.put(key, value)));
+                    values.putAll(topics.get(topic).own());
+                    return values;
+                })
+                .toList();
+    }
+
+    private TopicSettingsDescription.Broker broker(
+            int id, Map<String, String> file, Map<String, String> own, boolean isLive) {
+        Map<String, TopicSettingsDescription.Default> defaults = new HashMap<>();
+        SettingTable.ofTopics().forEach((topicKey, setting) -> {
+            String key = setting.keys().broker();
+            Optional<String> started = Optional.ofNullable(file.getOrDefault(key, BROKER_FILE.get(key)))
+                    .or(setting::defaultText)
+                    .filter(_ -> isLive || key.isEmpty());
+            Optional<String> ofOwn = Optional.ofNullable(own.get(key));
+            defaults.put(
+                    topicKey,
+                    new TopicSettingsDescription.Default(
+                            ofOwn.or(() -> Optional.ofNullable(settings.get(key)))
+                                    .or(() -> started),
+                            ofOwn.or(() -> started),
+                            ofOwn.isPresent()));
+        });
+        return new TopicSettingsDescription.Broker(id, defaults, own.keySet());
     }
 
     private SortedMap<String, ClusterSnapshot.Queue> withMissingTopics() {
@@ -106,7 +154,8 @@ final class ModelCluster {
             Set<String> missing = new TreeSet<>(queue.topics());
             missing.add(queue.settings().get(QueueKeys.DEAD_LETTER_TOPIC));
             missing.removeIf(topic -> topic.isEmpty() || topics.containsKey(topic));
-            return new ClusterSnapshot.Queue(name, queue.topics(), queue.settings(), 0, missing);
+            return new ClusterSnapshot.Queue(
+                    name, queue.topics(), queue.settings(), 0, missing, queuesWithDeniedLetters.contains(name));
         });
         return shown;
     }
@@ -164,6 +213,7 @@ final class ModelCluster {
                 put(alter.name(), queues.get(alter.name()).topics(), all);
                 if (alter.set().containsKey(QueueKeys.DEAD_LETTER_TOPIC)) {
                     prepareDeadLetters(alter.name());
+                    queuesWithDeniedLetters.remove(alter.name());
                 }
             }
             case ApplyChange.AddQueueTopics add -> {
@@ -190,6 +240,14 @@ final class ModelCluster {
                 alter.put().forEach(entry -> access.put(entry.key(), entry));
             }
         }
+    }
+
+    String latestSchema(SubjectName subject) {
+        SchemaRegistryRecord.Version latest = registry.versionsOf(subject).stream()
+                .filter(SchemaSearch.VersionFilter.LIVE)
+                .max(Comparator.comparingInt(version -> version.name().number()))
+                .orElseThrow();
+        return registry.schema(latest.id()).orElseThrow().definition().text();
     }
 
     void deleteVersion(String subject, int version) {
@@ -239,7 +297,7 @@ final class ModelCluster {
 
     private void put(String queue, List<String> sources, Map<String, String> all) {
         assertThat(topics.keySet()).containsAll(sources);
-        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0, Set.of()));
+        queues.put(queue, new ClusterSnapshot.Queue(queue, sources, all, 0, Set.of(), false));
     }
 
     /** Like a broker, this creates a missing dead-letter topic, and overrides a setting of the queue's own one. */

@@ -3,6 +3,7 @@ package io.lograft.cli.apply.plan;
 import io.lograft.cli.apply.model.OwnedNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,10 +25,21 @@ record RandomDeclarations(Random random) {
     }
 
     String owns() {
-        List<String> patterns = List.of("[]", "['a*']", "['*']", "['*']");
+        List<String> patterns = List.of("[]", "['a*']", "['*']", "['*']", "['*', '!a*']");
         return Stream.of(OwnedNames.Kind.values())
-                .map(kind -> "  " + kind.word() + ": " + one(patterns) + "\n")
+                .map(kind -> "  " + kind.word() + ": "
+                        + one(patterns).replace("a*", kind == OwnedNames.Kind.SETTINGS ? "log.c*" : "a*") + "\n")
                 .collect(Collectors.joining("", "owns:\n", ""));
+    }
+
+    /** Returns some values that a single broker has. */
+    Map<String, String> brokerValues() {
+        return some(List.of(
+                        Map.entry("log.retention.ms", one(List.of("1000", "864000000", "-1"))),
+                        Map.entry("log.retention.bytes", one(List.of("1024", "-1"))),
+                        Map.entry("log.cleanup.policy", one(List.of("delete", "compact")))))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private String settings() {
