@@ -33,10 +33,7 @@ const idOf = (list, filter) =>
   page.evaluate(async (url) => (await (await fetch(url)).json()).rows[0].id, `api/${list}?filter=${filter}`);
 
 test("a topic is created", async () => {
-  await vera.open("topics");
-  await vera.press("Create topic");
-  await vera.submit({ topic: "made" });
-  await vera.sees("may not create topic:made");
+  await refusedToVera(vera, "topics", "Create topic", "create-topic", { topic: "made" });
 
   await open("topics");
   await press("Create topic");

@@ -35,11 +35,11 @@ test("each team sees its own topics, and a sign-out ends the session at Keycloak
   await signOn(user, "alice");
   await user.row(/^billing-invoices/);
   assert.deepEqual(await user.column(1), ["billing-invoices"]);
-  await user.page.getByText("Your roles").click();
-  await user.sees("Roles: billing (through Group:/billing)");
   await user.picture("signed-on");
+  await user.open("rights");
+  await user.sees("Roles: billing (through Group:/billing)");
   await user.open("records?topic=shipping-parcels");
-  await user.sees("User:alice from 127.0.0.1 may not");
+  await user.sees("You may not");
 
   await user.press("Sign out alice");
   await signOn(user, "bob");

@@ -10,6 +10,7 @@ after(() => browser.close());
 
 test("the key 0 opens the list of mirrors", async () => {
   await open("");
+  await page.getByRole("link", { name: "Mirrors" }).waitFor();
   await page.keyboard.press("0");
   await row(/^east 127.0.0.1:\d+ running 1 0 0 /);
 });

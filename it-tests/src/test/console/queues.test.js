@@ -105,10 +105,7 @@ test("the queue is reset after a preview, and deleted", async () => {
 });
 
 test("a queue is created, but not without the right or without its topic", async () => {
-  await vera.open("queues");
-  await vera.press("Create queue");
-  await vera.submit({ queue: "mail", topics: "orders" });
-  await vera.sees("may not");
+  await refusedToVera(vera, "queues", "Create queue", "create-queue", { queue: "mail", topics: "orders" });
 
   await press("Create queue");
   await submit({ queue: "mail", topics: "none" });

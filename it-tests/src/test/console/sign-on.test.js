@@ -23,7 +23,7 @@ async function signedOn(address) {
 
 test("a user returns to the page that they asked for, and their roles follow the renewed token", async () => {
   // The tokens last longer than the browser is told, so that none expires on a slow machine.
-  issuer.toldSeconds = 1;
+  Object.assign(issuer, { toldSeconds: 1, habits: "entra" });
   const { page, sees, open, row, column } = await signedOn("records?topic=orders");
   await sees("Zürich");
   assert.equal(page.url(), `${CONSOLE}/#records?topic=orders`);
@@ -32,7 +32,7 @@ test("a user returns to the page that they asked for, and their roles follow the
   issuer.groups = ["/hostile", MARKUP];
   await row(/^hostile/);
   assert.deepEqual(await column(1), ["hostile"]);
-  await page.getByText("Your roles").click();
+  await page.getByRole("link", { name: "Your rights" }).click();
   await sees(`Groups: /hostile, ${MARKUP}`);
 
   issuer.refusal = "The account is disabled.";
@@ -67,6 +67,14 @@ test("each failure names its cause", async () => {
   Object.assign(issuer, { refusal: "", audience: "account" });
   await press("Use single sign-on");
   await sees(/the token is refused: .*aud/);
+
+  issuer.habits = "auth0";
+  await press("Use single sign-on");
+  await sees("Name an audience in console.oidc.authorization.endpoint.url");
+
+  issuer.habits = "google";
+  await press("Use single sign-on");
+  await sees("it needs a provider that allows public clients");
 
   issuer.tokenEndpoint = "http://127.0.0.1:1/token";
   await open("topics");

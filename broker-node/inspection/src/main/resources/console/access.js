@@ -8,7 +8,7 @@ import { ask, feed } from "./requests.js";
 /** @import { Content, Params } from "./elements.js" */
 /** @import { Page } from "./requests.js" */
 
-const TABS = { users: "Users", acls: "ACLs", quotas: "Quotas" };
+export const ACCESS_TABS = { users: "Users", roles: "Roles", acls: "ACLs", quotas: "Quotas" };
 const OPERATIONS = [
   "read",
   "write",
@@ -28,7 +28,7 @@ const QUOTAS = {
 };
 
 /**
- * @template {keyof TABS} Name
+ * @template {"users" | "acls" | "quotas"} Name
  * @param {Name} name
  * @param {(denial: string | null) => Action} add
  * @param {(answer: Answers[Name]) => Content} list
@@ -44,7 +44,7 @@ function accessPage(name, add, list, ...more) {
         "",
         part(({ denial }) => [actions({ ...add(denial), isMain: true }, ...more.map((what) => ({ ...what, denial })))]),
       ),
-      tabs(TABS, name, {}),
+      tabs(ACCESS_TABS, name, {}),
       search(name, {}, field("Text", "filter", params)),
       failure,
       part((answer) => [
@@ -63,7 +63,11 @@ function accessPage(name, add, list, ...more) {
 }
 
 /** @param {keyof Answers} path @param {Params} fixed @param {string} done @returns {Action["run"]} */
-const change = (path, fixed, done) => (values) => ask(path, { ...values, ...fixed }, "POST").then(() => done);
+const change = (path, fixed, done) => async (values) => {
+  const answer = await ask(path, { ...values, ...fixed }, "POST");
+  const warnings = "warnings" in answer ? answer.warnings : [];
+  return [done, ...warnings.map((warning) => `But ${warning}.`)].join(" ");
+};
 
 const password = () => field("Password", "password", {}, "new-password");
 
@@ -86,8 +90,10 @@ export const users = accessPage(
       {
         User: (one) => el("span", {}, one.user, " ", one.blocked ? pill("blocked", "bad") : ""),
         Password: (one) => (one.mechanisms.length > 0 ? "set" : "none"),
-        Roles: (one) => el("span", {}, ...one.roles.flatMap((role) => [pill(role), " "])),
-        ACLs: (one) => link(count(one.ruleCount), "acls", { filter: `User:${one.user} ` }),
+        Roles: (one) => el("span", {}, ...one.roles.flatMap((role) => [link(pill(role), "role", { role }), " "])),
+        "#ACLs of its roles": (one) => count(one.roleRuleCount),
+        "#Own ACLs": (one) =>
+          one.user.startsWith("Group:") ? "–" : link(count(one.ruleCount), "acls", { filter: `User:${one.user} ` }),
         "#": (one) => actions(...userActions(one).map((what) => ({ ...what, denial }))),
       },
       "No users.",
@@ -100,7 +106,7 @@ export const users = accessPage(
   },
 );
 
-/** @param {User} one @returns {Action[]} */
+/** @param {UserRow} one @returns {Action[]} */
 function userActions({ user, roles, blocked }) {
   const setRoles = {
     label: "Set roles",

@@ -64,21 +64,12 @@ export function currentUser() {
   return ask("access").catch(() => null);
 }
 
-/** Shows who is signed in, if anybody, with their groups and roles. @param {Element} place @param {CurrentUser | null} who */
+/** Shows who is signed in, if anybody. @param {Element} place @param {CurrentUser | null} who */
 export function showAccount(place, who) {
-  if (!who?.user) return;
+  if (!who?.user || place.hasChildNodes()) return;
   const signOutFailure = el("span");
   const signOut = () => attempt(signOutFailure, () => signOutEverywhere(() => ask("sign-out", {}, "POST")));
-  const rights = el("div", { class: "rights faint" });
-  const details = el("details", {}, el("summary", {}, "Your roles"), rights);
-  // A renewed token may have other groups.
-  const showRights = async () => {
-    const { roles, groups } = await ask("access");
-    const lines = [`Roles: ${roles.join(", ") || "none"}`, `Groups: ${groups.join(", ") || "none"}`];
-    rights.replaceChildren(...lines.map((line) => el("p", {}, line)));
-  };
-  details.addEventListener("toggle", () => details.open && attempt(signOutFailure, showRights));
-  place.append(details, button(`Sign out ${who.user}`, signOut), signOutFailure);
+  place.append(button(`Sign out ${who.user}`, signOut), signOutFailure);
 }
 
 /** @param {string} text */

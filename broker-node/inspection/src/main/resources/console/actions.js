@@ -1,6 +1,7 @@
 // Buttons that change something: each opens a dialog, asks the broker, and shows the outcome.
 import { button, el, field, valuesOf } from "./elements.js";
 import { attempt } from "./requests.js";
+import { withContact } from "./viewer.js";
 
 /** @import { Content, Params } from "./elements.js" */
 
@@ -23,13 +24,18 @@ const NOTICE_MS = 6000;
 /** @param {Action} what */
 export function action(what) {
   const element = button(what.label, () =>
-    what.denial ? notify(`${what.title}: ${what.denial}.`, "bad") : open(what),
+    what.denial ? notify(`${what.title}: ${explained(what.denial)}`, "bad") : open(what),
   );
   element.ariaLabel = what.title;
   element.className = what.isMain ? "main" : what.warning ? "danger" : "";
   // A disabled button could not be reached by the keyboard, and so could not say why it is disabled.
   if (what.denial) Object.assign(element, { ariaDisabled: "true", title: what.denial });
   return element;
+}
+
+/** No right helps if the console takes no changes from this browser. @param {string} denial */
+function explained(denial) {
+  return denial.startsWith("you need the right") ? withContact(denial) : `${denial}.`;
 }
 
 /** A row of buttons. @param {Action[]} all */

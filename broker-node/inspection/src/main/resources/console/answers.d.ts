@@ -5,7 +5,7 @@
 interface Answers {
   "access": CurrentUser;
   "acls": AclList;
-  "add-group": Done;
+  "add-group": Warned;
   "add-voter": Done;
   "balance": BalancePage;
   "begin-maintenance": Done;
@@ -14,6 +14,7 @@ interface Answers {
   "cancel-move": Done;
   "cancel-retirement": Done;
   "check-mirror": MirrorChecked;
+  "check-schema": SchemaChecked;
   "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
@@ -21,7 +22,7 @@ interface Answers {
   "configure-queue": Done;
   "configure-topic": Done;
   "consumers": ReaderList;
-  "create-acl": Done;
+  "create-acl": Warned;
   "create-queue": Done;
   "create-topic": Done;
   "create-user": Done;
@@ -58,6 +59,7 @@ interface Answers {
   "records": ScanStep;
   "redrive-letters": Redriven;
   "redrive-queue": Redriven;
+  "register-schema": SchemaRegistered;
   "remove-voter": Done;
   "replace-broker": Done;
   "reset": FormerOffsets;
@@ -66,9 +68,12 @@ interface Answers {
   "restore-topic": Restored;
   "resume-mirror": Done;
   "retry-queue": Retried;
+  "rights": OwnRights;
+  "role": RolePage;
+  "roles": RoleList;
   "set-password": Done;
-  "set-quota": Done;
-  "set-roles": Done;
+  "set-quota": Warned;
+  "set-roles": Warned;
   "sign-in": Done;
   "sign-in-options": SignInOptions;
   "sign-out": Done;
@@ -251,6 +256,7 @@ type ConsoleSignOn = {
   scope: string;
   authorizationUrl: string;
   tokenUrl: string;
+  usesIdToken: boolean;
 };
 type CurrentUser = {
   mayChange: boolean;
@@ -258,6 +264,7 @@ type CurrentUser = {
   user: string;
   groups: string[];
   roles: string[];
+  contact: string;
 };
 type DeadLetterDetails = {
   reason: string;
@@ -463,6 +470,11 @@ type OpenTransaction = {
   firstOffset: number;
   ageMs: number;
 };
+type OwnRights = Paged<Right> & {
+  isSuperUser: boolean;
+  roles: string[];
+  groups: string[];
+};
 type Paged<R> = {
   total: number;
   page: number;
@@ -614,6 +626,24 @@ type Rewind = {
   topics: string[];
   rewindCommand: string;
 };
+type Right = {
+  permission: string;
+  resource: string;
+  operations: string[];
+  host: string;
+  principal: string;
+};
+type RoleList = Paged<RoleRow>;
+type RolePage = Paged<Right> & {
+  isBuiltIn: boolean;
+  members: string[];
+};
+type RoleRow = {
+  role: string;
+  isBuiltIn: boolean;
+  memberCount: number;
+  ruleCount: number;
+};
 type ScanStep = {
   records: ConsoleRecordView[];
   toward: string;
@@ -632,10 +662,18 @@ type Schema = Partial<DecodedText> & {
   id: string;
   problem?: string;
 };
+type SchemaChecked = {
+  reasons: string[];
+  warnings: string[];
+};
 type SchemaLink = {
   name: string;
   subject: string;
   version: number;
+};
+type SchemaRegistered = {
+  version: number;
+  id: number;
 };
 type SchemaRow = {
   subject: string;
@@ -720,12 +758,16 @@ type Stores = {
   silentBrokers: number[];
   backups: Backups;
 };
-type SubjectList = Paged<SchemaRow>;
+type SubjectList = Paged<SchemaRow> & {
+  denial: string | null;
+};
 type SubjectPage = Paged<SchemaRow> & {
   compatibility: string;
   mode: string;
   shown: SchemaText;
   against: SchemaText;
+  denial: string | null;
+  checkDenial: string | null;
 };
 type TopicDenials = {
   produce: string | null;
@@ -788,7 +830,13 @@ type User = {
   ruleCount: number;
   blocked: boolean;
 };
-type UserList = Paged<User> & ChangePermission;
+type UserList = Paged<UserRow> & ChangePermission;
+type UserRow = User & {
+  roleRuleCount: number;
+};
+type Warned = {
+  warnings: string[];
+};
 type Who = {
   user: string;
   clientId: string;

@@ -129,8 +129,9 @@ export function field(label, name, params, type = "search", placeholder = "") {
 }
 
 /** A field for several lines. @param {string} label @param {string} name @param {string} placeholder */
-export function lines(label, name, placeholder, height = 3) {
-  return el("label", {}, label, el("textarea", { name, placeholder, rows: String(height), spellcheck: "false" }));
+export function lines(label, name, placeholder, height = 3, value = "") {
+  const area = el("textarea", { name, placeholder, rows: String(height), spellcheck: "false" });
+  return el("label", {}, label, Object.assign(area, { value }));
 }
 
 /** Fields side by side. @param {Content[]} fields */

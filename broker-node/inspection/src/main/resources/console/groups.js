@@ -5,6 +5,7 @@ import { count } from "./format.js";
 import { groupActions } from "./group-actions.js";
 import { lagRecords, lagTime, lastHour } from "./history.js";
 import { feed, live } from "./requests.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -26,7 +27,7 @@ export const groups = (params, left) => [
         "#Lag": (one) => count(one.lag),
         "#Behind by": (one) => behind(one.lag === 0 ? 0 : one.lagSeconds),
       },
-      params.filter ? "No group matches the filter." : "No groups yet.",
+      params.filter ? "No group matches the filter." : noneOf("groups", "No groups yet."),
     ),
     pager(answer, "groups", params),
   ]),

@@ -7,6 +7,7 @@ import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
+import { rights, role, roles } from "./roles.js";
 import { subject, subjects } from "./schemas.js";
 import { storage } from "./storage.js";
 import { topic, topicSettings } from "./topic.js";
@@ -28,8 +29,12 @@ export const MENU = {
   Transactions: { transactions },
   Clients: { clients },
   Queues: { queues, queue },
-  Access: { users, acls, quotas },
+  Access: { users, roles, role, acls, quotas },
   Mirrors: { mirrors, mirror },
   Storage: { storage },
   Schemas: { subjects, subject },
+  "Your rights": { rights },
 };
+
+/** The entries whose pages need the right to describe the cluster. */
+export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access", "Mirrors", "Storage"];

@@ -7,6 +7,7 @@ import { lastHour, OF_QUEUE } from "./history.js";
 import { changeSetting, createQueue, queueActions, retryKey } from "./queue-actions.js";
 import { feed } from "./requests.js";
 import { settingText } from "./settings.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -40,7 +41,7 @@ export const queues = (params, left) => {
           "#Expired": (one) => count(one.expired),
           "#Oldest": oldest,
         },
-        params.filter ? "No queue matches the filter." : "No queues yet.",
+        params.filter ? "No queue matches the filter." : noneOf("queues", "No queues yet."),
         (one) => (one.lag === null ? "warn" : ""),
         (one) => one.failure ?? "",
       ),

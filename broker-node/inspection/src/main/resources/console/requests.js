@@ -1,6 +1,7 @@
 // Asks the broker, once or for as long as a page is open.
 import { address, el, trouble } from "./elements.js";
 import { renewIfDue, renewIfLost } from "./sign-on.js";
+import { withContact } from "./viewer.js";
 
 /** @import { Content, Params } from "./elements.js" */
 /** @typedef {(params: Params, left: AbortSignal) => Content[]} Page */
@@ -32,8 +33,14 @@ export async function ask(path, params = {}, method = "GET", headers = {}) {
   // The broker has done nothing for an unknown user, so even a change can be repeated.
   if (answer.status === 401 && (await renewIfLost(sentMs))) answer = await send();
   if (answer.status === 401) dispatchEvent(new Event("unknown-user"));
-  if (!answer.ok) throw Object.assign(new Error(await answer.text()), { status: answer.status });
+  if (!answer.ok) throw Object.assign(new Error(explained(await answer.text())), { status: answer.status });
   return answer.json();
+}
+
+/** Puts a denial into the user's terms. Any other failure stays as it is. @param {string} failure */
+function explained(failure) {
+  const denial = /_AUTHORIZATION_FAILED\b.* (may not .*?)(?:: no ACL allows it)?\s*$/s.exec(failure);
+  return denial ? withContact(`You ${denial[1]}`) : failure;
 }
 
 /** Does some work, and shows in a place why it failed. @param {Element} place @param {() => Promise<void>} work */

@@ -1,8 +1,11 @@
 // The pages about the subjects of the schema registry.
+import { actions } from "./actions.js";
 import { difference } from "./difference.js";
 import { choice, el, field, figures, heading, link, pager, pill, search, table } from "./elements.js";
 import { indented } from "./json.js";
-import { live } from "./requests.js";
+import { feed } from "./requests.js";
+import { checkSchema, registerSchema } from "./schema-actions.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -12,42 +15,66 @@ const KINDS = { "": "live subjects", all: "also softly deleted ones" };
 const REFRESH_MS = 30_000;
 
 /** @type {Page} */
-export const subjects = (params, left) => [
-  heading("Schemas"),
-  search("subjects", {}, field("Subject", "filter", params), choice("Show", "show", params, KINDS)),
-  live("subjects", params, left, (answer) => [
-    table(
-      answer.rows,
-      {
-        Subject: (one) => link(one.subject, "subject", { subject: one.subject }),
-        Format: (one) => one.type,
-        "#Latest version": (one) => one.version,
-        "#Id": (one) => one.id,
-        State: state,
-      },
-      params.filter ? "No subject matches." : "No schema is registered.",
+export const subjects = (params, left) => {
+  const { failure, part } = feed("subjects", params, left);
+  return [
+    heading(
+      "Schemas",
+      "",
+      part(({ denial }) => [actions(registerSchema(denial, { type: "AVRO" }))]),
     ),
-    pager(answer, "subjects", params),
-  ]),
-];
+    search("subjects", {}, field("Subject", "filter", params), choice("Show", "show", params, KINDS)),
+    failure,
+    part((answer) => [
+      table(
+        answer.rows,
+        {
+          Subject: (one) => link(one.subject, "subject", { subject: one.subject }),
+          Format: (one) => one.type,
+          "#Latest version": (one) => one.version,
+          "#Id": (one) => one.id,
+          State: state,
+        },
+        params.filter ? "No subject matches." : noneOf("schemas", "No schema is registered."),
+      ),
+      pager(answer, "subjects", params),
+    ]),
+  ];
+};
 
 /** @type {Page} */
-export const subject = (params, left) => [
-  heading(params.subject ?? ""),
-  live(
-    "subject",
-    params,
-    left,
-    (answer) => [
+export const subject = (params, left) => {
+  const { failure, part } = feed("subject", params, left, REFRESH_MS);
+  return [
+    heading(
+      params.subject ?? "",
+      "",
+      part((answer) => {
+        const next = draftOf(params.subject, answer);
+        return [actions(checkSchema(answer.checkDenial, next), registerSchema(answer.denial, next))];
+      }),
+    ),
+    failure,
+    part((answer) => [
       figures({ Compatibility: answer.compatibility, Mode: answer.mode }),
       versions(answer),
       pager(answer, "subject", params),
       el("h2", {}, title(answer)),
       difference(linesOf(answer.against), linesOf(answer.shown)),
-    ],
-    REFRESH_MS,
-  ),
-];
+    ]),
+  ];
+};
+
+/** A new version begins as a copy of the shown one. @param {string} name @param {SubjectPage} page */
+function draftOf(name, { rows, shown }) {
+  const references = rows.find((one) => one.version === shown.version)?.references ?? [];
+  return {
+    subject: name,
+    type: shown.type,
+    schema: linesOf(shown).join("\n"),
+    references: references.map((to) => `${to.name}=${to.subject}:${to.version}`).join("\n"),
+  };
+}
 
 /** @param {SubjectPage} page */
 function versions({ rows, shown }) {

@@ -1,6 +1,7 @@
 // The table of a topic's or a broker's settings, with durations and sizes in units.
 import { el, table } from "./elements.js";
 import { duration } from "./format.js";
+import { withContact } from "./viewer.js";
 
 /** @import { Content } from "./elements.js" */
 
@@ -38,6 +39,6 @@ export function settings(all, change) {
       Source: (one) => el("span", { class: isDefault(one) ? "faint" : "" }, one.source),
       ...(change ? { "#": change } : {}),
     },
-    "You may not see these settings.",
+    withContact("You may not see these settings"),
   );
 }

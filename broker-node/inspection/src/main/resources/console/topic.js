@@ -1,4 +1,5 @@
 // The pages about one topic: its traffic, consumers and partitions, and its settings.
+
 import { actions } from "./actions.js";
 import { behind, el, findings, heading, link, pager, state, table, tabs } from "./elements.js";
 import { amount, bytes, count } from "./format.js";
@@ -9,6 +10,7 @@ import { settings, settingText } from "./settings.js";
 import { tiers } from "./tiers.js";
 import { settingActions, topicActions } from "./topic-actions.js";
 import { openTransaction } from "./transactions.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Params } from "./elements.js" */
 /** @import { Page } from "./requests.js" */
@@ -110,7 +112,7 @@ function consumers({ rows, total }) {
         "#Lag": (one) => count(one.lag),
         "#Behind by": (one) => behind(one.lagSeconds),
       },
-      "No group has committed offsets in this topic.",
+      noneOf("consumers of this topic", "No group has committed offsets in this topic."),
     ),
     total > rows.length
       ? el("p", { class: "faint" }, `${count(total - rows.length)} more groups are less behind.`)

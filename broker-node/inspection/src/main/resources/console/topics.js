@@ -5,6 +5,7 @@ import { choice, el, field, heading, link, pager, search, silence, state, table 
 import { bytes, count, rate, time } from "./format.js";
 import { feed, live } from "./requests.js";
 import { createTopic, purgeTopic, restoreTopic } from "./topic-actions.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -44,7 +45,7 @@ export const topics = (params, left) => {
           "#Read": (one) => `${bytes(one.load.fetchedBytesRate)}/s`,
           "#": (one) => link("Browse", "records", { topic: one.name }),
         },
-        params.filter ? "No topic matches the filter." : "No topics yet.",
+        params.filter ? "No topic matches the filter." : noneOf("topics", "No topics yet."),
       ),
       pager(answer, "topics", params),
       ...deletedTopics(answer),

@@ -2,6 +2,7 @@
 import { choice, el, field, heading, link, pager, search, table } from "./elements.js";
 import { count, duration } from "./format.js";
 import { live } from "./requests.js";
+import { noneOf } from "./viewer.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -23,7 +24,9 @@ export const transactions = (params, left) => [
         Groups: (one) => el("span", {}, ...one.groups.flatMap((group) => [link(group, "group", { group }), " "])),
         Coordinator: (one) => `Broker ${one.coordinator}`,
       },
-      params.filter || params.show ? "No transactional id matches." : "No transaction is open.",
+      params.filter || params.show
+        ? "No transactional id matches."
+        : noneOf("open transactions", "No transaction is open."),
     ),
     pager(answer, "transactions", params),
   ]),

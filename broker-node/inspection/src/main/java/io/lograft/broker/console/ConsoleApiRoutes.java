@@ -102,14 +102,16 @@ final class ConsoleApiRoutes {
                 ConsoleTransactionPages.TransactionList.class,
                 request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
 
-        view(
-                "subjects",
-                ConsoleSchemaPages.SubjectList.class,
-                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).list());
-        view(
-                "subject",
-                ConsoleSchemaPages.SubjectPage.class,
-                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).subject());
+        view("subjects", ConsoleSchemaPages.SubjectList.class, request -> new ConsoleSchemaPages(request).list());
+        view("subject", ConsoleSchemaPages.SubjectPage.class, request -> new ConsoleSchemaPages(request).subject());
+        change(
+                "check-schema",
+                ConsoleSchemaActions.SchemaChecked.class,
+                request -> new ConsoleSchemaActions(request.admin().schemas(), request.query()).check());
+        change(
+                "register-schema",
+                ConsoleSchemaActions.SchemaRegistered.class,
+                request -> new ConsoleSchemaActions(request.admin().schemas(), request.query()).register());
 
         view("mirrors", ConsoleMirrorPages.MirrorList.class, request -> new ConsoleMirrorPages(request).list());
         view("mirror", ConsoleMirrorPages.MirrorPage.class, request -> new ConsoleMirrorPages(request).mirror());
@@ -138,17 +140,32 @@ final class ConsoleApiRoutes {
 
         view("clients", ConsoleClientPages.ClientList.class, request -> new ConsoleClientPages(request).clients());
         view("users", ConsoleSecurityPages.UserList.class, request -> new ConsoleSecurityPages(request).users());
+        view("roles", ConsoleRolePages.RoleList.class, request -> new ConsoleRolePages(request).roles());
+        view("role", ConsoleRolePages.RolePage.class, request -> new ConsoleRolePages(request).role());
+        view("rights", ConsoleRolePages.OwnRights.class, request -> new ConsoleRolePages(request).ownRights());
         view("acls", ConsoleSecurityPages.AclList.class, request -> new ConsoleSecurityPages(request).acls());
         view("quotas", ConsoleSecurityPages.QuotaList.class, request -> new ConsoleSecurityPages(request).quotas());
         change("create-user", request -> new ConsoleSecurityActions(request).createUser());
         change("set-password", request -> new ConsoleSecurityActions(request).setPassword());
-        change("set-roles", request -> new ConsoleSecurityActions(request).setRoles());
-        change("add-group", request -> new ConsoleSecurityActions(request).addGroup());
+        change(
+                "set-roles",
+                ConsoleSecurityActions.Warned.class,
+                request -> new ConsoleSecurityActions(request).setRoles());
+        change(
+                "add-group",
+                ConsoleSecurityActions.Warned.class,
+                request -> new ConsoleSecurityActions(request).addGroup());
         change("block-user", request -> new ConsoleSecurityActions(request).block());
         change("unblock-user", request -> new ConsoleSecurityActions(request).unblock());
         change("delete-user", request -> new ConsoleSecurityActions(request).deleteUser());
-        change("create-acl", request -> new ConsoleSecurityActions(request).createAcl());
-        change("set-quota", request -> new ConsoleSecurityActions(request).setQuota());
+        change(
+                "create-acl",
+                ConsoleSecurityActions.Warned.class,
+                request -> new ConsoleSecurityActions(request).createAcl());
+        change(
+                "set-quota",
+                ConsoleSecurityActions.Warned.class,
+                request -> new ConsoleSecurityActions(request).setQuota());
         change("delete-acl", request -> new ConsoleSecurityActions(request).deleteAcl());
         change("delete-quota", request -> new ConsoleSecurityActions(request).deleteQuota());
     }

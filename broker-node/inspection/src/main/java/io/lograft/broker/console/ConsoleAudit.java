@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /** Records who has changed what through the console. */
 final class ConsoleAudit {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleAudit.class);
-    /** Passwords, and the contents of records. */
-    private static final Set<String> HIDDEN = Set.of("password", "key", "value", "headers");
+    /** Passwords, schemas, and the contents of records. */
+    private static final Set<String> HIDDEN = Set.of("password", "schema", "key", "value", "headers");
 
     private ConsoleAudit() {}
 

@@ -48,7 +48,9 @@ record ConsoleQueuePages(ConsoleRequest visit) {
         List<GroupListing> listed = queues.list().stream()
                 .filter(queue -> visit.query().matchesFilter(queue.groupId()))
                 .toList();
-        return new QueueList(visit.query().page(listed, queue -> QueueJson.listed(queues, queue)), visit.denial());
+        return new QueueList(
+                visit.query().page(listed, queue -> QueueJson.listed(queues, queue)),
+                visit.denialOfAll("alter-configs on a group", Operation.ALTER_CONFIGS, Resource.Type.GROUP));
     }
 
     /** The queues that read a topic, with their backlog in it. */

@@ -2,9 +2,11 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.Caller;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,8 +36,25 @@ record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft clust
                 : Optional.of("you need the right to " + named.word() + " " + resource);
     }
 
-    /** Returns why a button is disabled whose resource the user has yet to name, or empty if it is not. */
+    /** Returns why the console accepts no change from this browser, or empty if it does. */
     Optional<String> denial() {
         return mayChange ? Optional.empty() : Optional.of(ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
+    }
+
+    /**
+     * Returns why a button is disabled whose resource the user has yet to name, or empty if some name may work.
+     *
+     * @param right what the button does, such as "create topics"
+     * @param types those on which an ACL can allow that
+     */
+    Optional<String> denialOfAll(String right, Operation operation, Resource.Type... types) {
+        AclEvaluator acls = caller.authorizer().acls();
+        boolean mayHaveRight = !caller.authorizer().isEnforcing()
+                || acls.isSuperUser(caller.identity())
+                || acls.rulesOf(caller.identity()).stream()
+                        .anyMatch(rule -> !rule.isDeny()
+                                && rule.operation().implies(operation)
+                                && List.of(types).contains(rule.resource().type()));
+        return denial().or(() -> mayHaveRight ? Optional.empty() : Optional.of("you need the right to " + right));
     }
 }

@@ -1,5 +1,7 @@
 package io.lograft.broker.console;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
@@ -9,10 +11,11 @@ import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds the JSON for the web console's schema registry pages. The registry omits what the user may not see. */
-record ConsoleSchemaPages(SchemaAdmin schemas, ConsoleQueryParameters query) {
-    record SubjectList(@Json.Flat ConsoleQueryParameters.Paged<SchemaRow> page) {}
+record ConsoleSchemaPages(ConsoleRequest visit) {
+    record SubjectList(@Json.Flat ConsoleQueryParameters.Paged<SchemaRow> page, Optional<String> denial) {}
 
     record SchemaRow(String subject, int version, int id, String type, boolean isDeleted, List<SchemaLink> references) {
         static SchemaRow of(SchemaVersion version) {
@@ -45,40 +48,51 @@ record ConsoleSchemaPages(SchemaAdmin schemas, ConsoleQueryParameters query) {
             String mode,
             @Json.Flat ConsoleQueryParameters.Paged<SchemaRow> page,
             SchemaText shown,
-            SchemaText against) {}
+            SchemaText against,
+            Optional<String> denial,
+            Optional<String> checkDenial) {}
 
     SubjectList list() {
         SchemaAdmin.Listing listing =
-                query.text("show").equals("all") ? SchemaAdmin.Listing.WITH_DELETED : SchemaAdmin.Listing.LIVE;
-        return new SubjectList(query.page(
-                schemas.subjects(listing).stream()
-                        .filter(latest -> query.matchesFilter(latest.subject()))
-                        .toList(),
-                SchemaRow::of));
+                visit.query().text("show").equals("all") ? SchemaAdmin.Listing.WITH_DELETED : SchemaAdmin.Listing.LIVE;
+        return new SubjectList(
+                visit.query()
+                        .page(
+                                visit.admin().schemas().subjects(listing).stream()
+                                        .filter(latest -> visit.query().matchesFilter(latest.subject()))
+                                        .toList(),
+                                SchemaRow::of),
+                visit.denialOfAll(
+                        "write a subject or its topic", Operation.WRITE, Resource.Type.SUBJECT, Resource.Type.TOPIC));
     }
 
     /** Builds a subject's page, which by default compares the newest version with the previous one. */
     SubjectPage subject() {
-        String subject = query.required("subject");
-        List<SchemaVersion> newestFirst =
-                schemas.versions(subject, SchemaAdmin.Listing.WITH_DELETED).reversed();
-        int shown = query.count("version", newestFirst.getFirst().version());
+        String subject = visit.query().required("subject");
+        List<SchemaVersion> newestFirst = visit.admin()
+                .schemas()
+                .versions(subject, SchemaAdmin.Listing.WITH_DELETED)
+                .reversed();
+        int shown = visit.query().count("version", newestFirst.getFirst().version());
         int before = newestFirst.stream()
                 .map(SchemaVersion::version)
                 .filter(number -> number < shown)
                 .findFirst()
                 .orElse(shown);
-        Map<String, String> settings = schemas.config(subject).effective();
+        Map<String, String> settings = visit.admin().schemas().config(subject).effective();
         return new SubjectPage(
                 settings.get(SubjectSettings.COMPATIBILITY),
                 settings.get(SubjectSettings.MODE),
-                query.page(newestFirst, SchemaRow::of),
+                visit.query().page(newestFirst, SchemaRow::of),
                 text(subject, shown),
-                text(subject, query.count("against", before)));
+                text(subject, visit.query().count("against", before)),
+                visit.denial(Operation.WRITE, new Resource(Resource.Type.SUBJECT, subject)),
+                visit.denial());
     }
 
     private SchemaText text(String subject, int version) {
-        SchemaDefinition definition = schemas.version(subject, version).definition();
+        SchemaDefinition definition =
+                visit.admin().schemas().version(subject, version).definition();
         return new SchemaText(version, definition.type(), definition.text());
     }
 }

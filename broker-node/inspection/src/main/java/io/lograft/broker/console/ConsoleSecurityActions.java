@@ -6,15 +6,20 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
+import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.report.UserAclQuotaJson;
 import io.lograft.client.Access;
+import io.lograft.metadata.access.UnmatchedAccessFinder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Handles the web console's requests that change users, roles, ACLs and quotas. */
 record ConsoleSecurityActions(ConsoleRequest visit) {
+    /** A change that is made, with the names in it that match nobody. */
+    record Warned(List<String> warnings) {}
 
     /**
      * Creates a user. It rejects a name that already has a password, because a new one would lock out that user's
@@ -39,7 +44,7 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
     }
 
     /** Replaces the user's roles. */
-    void setRoles() {
+    Warned setRoles() {
         String user = user();
         List<RoleMember> wanted = memberships(user);
         List<AccessEntry> dropped = access().currentEntries().stream()
@@ -49,16 +54,18 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
         if (!wanted.isEmpty() || !dropped.isEmpty()) {
             access().alter(wanted, dropped);
         }
+        return warned(wanted);
     }
 
     /** Gives roles to a group of tokens, beside those that it has. */
-    void addGroup() {
+    Warned addGroup() {
         String group = visit.query().required("group").strip().replaceFirst("^" + Names.GROUP, "");
         List<RoleMember> wanted = memberships(Names.GROUP + group);
         if (wanted.isEmpty()) {
             throw new IllegalArgumentException("name at least one role");
         }
         access().alter(wanted, List.of());
+        return warned(wanted);
     }
 
     private List<RoleMember> memberships(String member) {
@@ -86,8 +93,21 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
         access().alter(List.of(), theirs);
     }
 
-    void createAcl() {
-        access().put(rule(visit.query()));
+    Warned createAcl() {
+        AccessRule rule = rule(visit.query());
+        access().put(rule);
+        return warned(List.of(rule));
+    }
+
+    /** This broker may not have applied the change yet. A user who may set quotas need not see the roles. */
+    private Warned warned(List<? extends AccessEntry> added) {
+        if (!visit.caller().may(Operation.DESCRIBE, Resource.CLUSTER)) {
+            return new Warned(List.of());
+        }
+        List<AccessEntry> all =
+                new ArrayList<>(visit.caller().authorizer().image().access().values());
+        all.addAll(added);
+        return new Warned(new UnmatchedAccessFinder(all).warnings(added));
     }
 
     static AccessRule rule(ConsoleQueryParameters query) {
@@ -104,8 +124,10 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
         };
     }
 
-    void setQuota() {
-        access().put(quota(visit.query()));
+    Warned setQuota() {
+        Quota quota = quota(visit.query());
+        access().put(quota);
+        return warned(List.of(quota));
     }
 
     static Quota quota(ConsoleQueryParameters query) {

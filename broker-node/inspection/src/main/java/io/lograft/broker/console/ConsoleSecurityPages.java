@@ -9,14 +9,17 @@ import io.lograft.broker.console.ConsoleQueryParameters.Paged;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.UserAclQuotaJson;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Builds the JSON for the web console's pages of users, ACLs and quotas. */
 record ConsoleSecurityPages(ConsoleRequest visit) {
     record UserList(
-            @Json.Flat Paged<UserAclQuotaJson.User> page,
-            @Json.Flat ChangePermission rights) {}
+            @Json.Flat Paged<UserRow> page, @Json.Flat ChangePermission rights) {}
+
+    /** {@code roleRuleCount} counts the ACLs that the user or group has through its roles. */
+    record UserRow(@Json.Flat UserAclQuotaJson.User row, int roleRuleCount) {}
 
     record AclList(
             @Json.Flat Paged<Keyed<UserAclQuotaJson.Acl>> page,
@@ -32,12 +35,17 @@ record ConsoleSecurityPages(ConsoleRequest visit) {
     record ChangePermission(Optional<String> denial, boolean isEnforced) {}
 
     UserList users() {
-        List<UserAclQuotaJson.User> users = UserAclQuotaJson.users(
-                        visit.admin().access().entries())
-                .stream()
+        List<AccessEntry> entries = visit.admin().access().entries();
+        Map<String, Integer> ofRoles = ConsoleRolePages.ruleCounts(entries);
+        List<UserAclQuotaJson.User> users = UserAclQuotaJson.users(entries).stream()
                 .filter(user -> visit.query().matchesFilter(user.user()))
                 .toList();
-        return new UserList(visit.query().page(users, user -> user), changePermission(Operation.ALTER_ACCESS));
+        Function<UserAclQuotaJson.User, UserRow> row = user -> new UserRow(
+                user,
+                user.roles().stream()
+                        .mapToInt(role -> ofRoles.getOrDefault(role, 0))
+                        .sum());
+        return new UserList(visit.query().page(users, row), changePermission(Operation.ALTER_ACCESS));
     }
 
     AclList acls() {

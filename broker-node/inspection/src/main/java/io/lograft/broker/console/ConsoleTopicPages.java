@@ -121,7 +121,7 @@ final class ConsoleTopicPages {
                 query.page(
                         topics, one -> row(one.topic(), states.get(one.topic().name()), one.load())),
                 load.silentBrokers(),
-                request.denial(),
+                request.denialOfAll("create topics", Operation.CREATE, Resource.Type.TOPIC, Resource.Type.CLUSTER),
                 caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of(),
                 request.denial(Operation.ALTER, Resource.CLUSTER));
     }
