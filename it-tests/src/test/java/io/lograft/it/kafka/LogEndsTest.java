@@ -127,7 +127,6 @@ class LogEndsTest {
         boolean hasNode = ExampleClients.isBuilt("node");
         for (IsolationLevel isolation : levels) {
             Eventually.holds(LONG, "the logs are compacted", () -> isReadByTheSdk(isolation));
-            readWithJava(isolation);
             if (hasPython) {
                 List<String> python = List.of(
                         ExampleClients.python(), READERS.resolve("read.py").toString());
@@ -154,6 +153,7 @@ class LogEndsTest {
                             + reader.process().errors(),
                     () -> hasReadAll(reader) && isAtEnd(reader));
         }
+        levels.forEach(this::readWithJava);
         assertThatFetchesWait();
         assertThat(readers)
                 .allMatch(this::hasReadAll)

@@ -8,6 +8,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,11 @@ public final class GroupCoordinatorService {
     /** Finds the coordinator of a group, which need not exist yet. Never completes exceptionally. */
     public CompletableFuture<LeaderLookupResult> find(String groupId) {
         return topic.find(groupId);
+    }
+
+    /** Returns true if this broker's metadata name that broker as the group's coordinator. */
+    public boolean isCoordinatedBy(BrokerId broker, String groupId) {
+        return topic.locate(groupId).equals(new LeaderLookupResult.Found(broker));
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -134,14 +135,18 @@ public final class GroupOffsetHandlers {
     /** Fetches a group's offsets from the coordinator. Null partitions mean all. */
     private CompletableFuture<GroupReply> queryCoordinator(
             KafkaRequestContext call, String groupId, MemberRef member, Stream<PartitionId> partitions) {
-        if (call.<OffsetFetchRequestData>request().requireStable()) {
-            Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
-            if (partitions == null || !named.isEmpty()) {
-                return groups.fetchStableOffsets(
-                        new GroupRequest.FetchStableOffsets(groupId, named, member), call.finished());
-            }
-        }
-        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId, member), call.finished());
+        boolean mustBeStable = call.<OffsetFetchRequestData>request().requireStable();
+        Set<PartitionId> named =
+                partitions == null || !mustBeStable ? Set.of() : partitions.collect(Collectors.toSet());
+        Supplier<CompletableFuture<GroupReply>> query = mustBeStable && (partitions == null || !named.isEmpty())
+                ? () -> groups.fetchStableOffsets(
+                        new GroupRequest.FetchStableOffsets(groupId, named, member), call.finished())
+                : () -> groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId, member), call.finished());
+        return new StartingCoordinatorWait(
+                        query,
+                        () -> !call.finished().isDone() && groups.isCoordinatedBy(cluster.self(), groupId),
+                        StartingCoordinatorWait.AFTER_PAUSE)
+                .reply();
     }
 
     private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
