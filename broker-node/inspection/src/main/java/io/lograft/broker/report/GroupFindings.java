@@ -51,7 +51,10 @@ final class GroupFindings {
                     waiting.isEmpty()
                             ? "has no members"
                             : "has no members, and records wait in " + Amount.some(waiting),
-                    "start its consumers; the offsets of a group without members expire after"
+                    (now.groupId().isEmpty()
+                                    ? "consumers without a group.id commit here, and never join"
+                                    : "start its consumers")
+                            + "; the offsets of a group without members expire after"
                             + " offsets.retention.minutes"));
             return;
         }
