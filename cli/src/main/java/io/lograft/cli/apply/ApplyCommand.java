@@ -2,6 +2,7 @@ package io.lograft.cli.apply;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.GracefulExit;
 import io.lograft.cli.Main;
 import io.lograft.cli.WaitNotice;
 import io.lograft.cli.apply.file.DeclarationFileReader;
@@ -18,10 +19,12 @@ import io.lograft.client.LograftException;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,6 +47,10 @@ import picocli.CommandLine.Spec;
 public final class ApplyCommand implements Callable<Integer> {
     /** The exit status of a dry run that has found a difference. */
     private static final int DIFFERENT = 3;
+
+    private static final int SIGNALLED = 130;
+    private static final Duration BATCH_WAIT_AFTER_SIGNAL = Duration.ofSeconds(5);
+    private static final String INTERRUPTED = "interrupted before the last step; a new run continues with the rest";
 
     @Parameters(
             paramLabel = "FILE",
@@ -83,8 +90,9 @@ public final class ApplyCommand implements Callable<Integer> {
                 printer.printDryRun();
                 return plan.steps().isEmpty() ? Main.DONE : DIFFERENT;
             }
-            run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer, context.err());
-            return Main.DONE;
+            return run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer, context.err())
+                    ? Main.DONE
+                    : SIGNALLED;
         }
     }
 
@@ -99,12 +107,20 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    private static void run(
+    /** Returns false if a signal has ended the run before its last step. */
+    private static boolean run(
             List<ApplyStep> steps, ApplyStepExecutor executor, ApplyPlanPrinter printer, PrintStream err) {
         BitSet done = new BitSet();
         AtomicInteger sentCount = new AtomicInteger();
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        GracefulExit exit = new GracefulExit();
+        exit.onSignal(() -> isInterrupted.set(true), BATCH_WAIT_AFTER_SIGNAL, () -> err.println(INTERRUPTED));
         try (var _ = WaitNotice.of(err, "applying", () -> sentCount + " of " + Amount.of(steps.size(), "step"))) {
             for (List<ApplyStep> batch : ApplyStepBatches.of(steps)) {
+                if (isInterrupted.get()) {
+                    err.println(INTERRUPTED);
+                    return false;
+                }
                 List<Optional<LograftException>> failures = executor.execute(batch);
                 int start = sentCount.getAndAdd(batch.size());
                 for (int index = 0; index < batch.size(); index++) {
@@ -118,8 +134,10 @@ public final class ApplyCommand implements Callable<Integer> {
                             "; the steps before it are done, and a new run continues with the rest");
                 }
             }
+            return true;
         } finally {
             printer.printOutcome(done);
+            exit.close();
         }
     }
 }

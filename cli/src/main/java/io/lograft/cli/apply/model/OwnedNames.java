@@ -68,6 +68,14 @@ public record OwnedNames(Map<Kind, List<String>> patterns) {
         return isOwned;
     }
 
+    /** Returns the exceptions that are whole names. */
+    public List<String> exceptedNames(Kind kind) {
+        return patterns.getOrDefault(kind, List.of()).stream()
+                .filter(pattern -> pattern.startsWith(EXCEPT) && !pattern.contains(Names.ANY))
+                .map(pattern -> pattern.substring(EXCEPT.length()))
+                .toList();
+    }
+
     /** Returns whether the name fits a pattern in which each {@code *} stands for any text. */
     public static boolean matches(String pattern, String name) {
         String[] parts = pattern.split("\\*", -1);

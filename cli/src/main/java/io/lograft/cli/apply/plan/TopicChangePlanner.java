@@ -290,6 +290,9 @@ final class TopicChangePlanner {
 
     /** Plans the deletions. {@code queuesByTopic} has the topics that a remaining queue reads. */
     void prune(Map<String, String> queuesByTopic) {
+        files.owned().exceptedNames(OwnedNames.Kind.TOPICS).stream()
+                .filter(name -> !cluster.topics().containsKey(name) && !declaredByName.containsKey(name))
+                .forEach(name -> plan.note("'owns' excepts topic " + name + ", which does not exist"));
         for (ClusterSnapshot.Topic topic : cluster.topics().values()) {
             if (files.owned().has(OwnedNames.Kind.TOPICS, topic.name())
                     && !declaredByName.containsKey(topic.name())

@@ -119,6 +119,9 @@ class ApplyPlannerTest {
         ModelCluster cluster = ModelCluster.of("topics: [{name: a.in}, {name: a.app-1}, {name: a.x-changelog}]");
         cluster.apply("{owns: {topics: [a.*, '!a.app-*', '!*-changelog']}, topics: []}", PruneMode.ALL);
         assertThat(cluster.topics).containsOnlyKeys("a.app-1", "a.x-changelog");
+        assertThat(cluster.plan("{owns: {topics: [a.*, '!a.ap-1']}, topics: []}", PruneMode.ALL)
+                        .notes())
+                .containsExactly("'owns' excepts topic a.ap-1, which does not exist");
     }
 
     @ParameterizedTest
