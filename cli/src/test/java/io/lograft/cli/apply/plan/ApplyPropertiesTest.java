@@ -152,7 +152,7 @@ class ApplyPropertiesTest {
             List<String> notes = cluster.apply(file, mode).plan(file, mode).notes();
             List<String> differences = new ArrayList<>();
             cluster.secondOwn.keySet().stream()
-                    .filter(files.settings()::containsKey)
+                    .filter(key -> files.settings().containsKey(key))
                     .forEach(key -> differences.add("broker 2 has its own " + key));
             files.topics().stream()
                     .filter(topic -> !topic.name().startsWith("dlq."))
