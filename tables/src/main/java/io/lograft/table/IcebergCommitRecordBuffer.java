@@ -47,9 +47,11 @@ final class IcebergCommitRecordBuffer {
 
     private final Deque<Entry> records = new ArrayDeque<>();
     private long sizeBytes;
+    private int addedCount;
 
     void add(Entry record) {
         records.add(record);
+        addedCount++;
         sizeBytes += OBJECT_BYTES + sizeOf(record.key()) + sizeOf(record.value());
         for (RecordHeader header : record.headers()) {
             sizeBytes += OBJECT_BYTES + header.key().length() + sizeOf(header.value());
@@ -63,6 +65,10 @@ final class IcebergCommitRecordBuffer {
     /** Returns the estimated memory of all records that were added. */
     long sizeBytes() {
         return sizeBytes;
+    }
+
+    int addedCount() {
+        return addedCount;
     }
 
     /** Returns the records in the order of reading. Remove those that have been passed on, to free their memory. */

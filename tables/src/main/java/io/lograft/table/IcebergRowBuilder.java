@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.record.RecordHeader;
 import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.IcebergColumnMapping;
@@ -13,6 +14,7 @@ import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
+import io.lograft.table.lake.IcebergTableLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -65,6 +67,7 @@ final class IcebergRowBuilder {
     private final IcebergTable table;
     private final TableRecordDecoder decoder;
     private final ColumnListener listener;
+    private final IcebergTableKind kind;
     private final Part keys = new Part("its key: ", IcebergMetadataColumns::keyValue);
     private final Part values = new Part("", IcebergRowBuilder::columnsOfValue);
     private final Part messageTypes = new Part("", shape -> IcebergMetadataColumns.MESSAGE);
@@ -79,13 +82,14 @@ final class IcebergRowBuilder {
         this.table = table;
         this.decoder = decoder;
         this.listener = listener;
+        kind = table.position().kind();
         decoder.beginRound();
         useColumns();
     }
 
     private void useColumns() {
         columns = table.columns();
-        for (Types.NestedField column : IcebergMetadataColumns.SCHEMA.columns()) {
+        for (Types.NestedField column : IcebergTableLayout.firstSchema(kind).columns()) {
             if (columns.schema().findField(column.name()) == null) {
                 throw new UnusableTableException("the table's column " + column.name() + " was dropped or renamed");
             }
@@ -141,7 +145,7 @@ final class IcebergRowBuilder {
         }
     }
 
-    private static String textOf(DecodingOutcome.Undecodable bad) {
+    static String textOf(DecodingOutcome.Undecodable bad) {
         return bad.cure() == null ? bad.reason() : bad.reason() + "; " + bad.cure();
     }
 
@@ -161,7 +165,8 @@ final class IcebergRowBuilder {
         return record.value() == null ? null : decoder.decodeValue(record.value(), record.headers());
     }
 
-    private GenericRecord rowOf(IcebergCommitRecordBuffer.Entry record, DecodingOutcome value) throws IOException {
+    /** Returns the record's row with the columns of this value, which is null for a tombstone. */
+    GenericRecord rowOf(IcebergCommitRecordBuffer.Entry record, DecodingOutcome value) throws IOException {
         List<Filling> fillings = new ArrayList<>(3);
         List<String> errors = new ArrayList<>();
         switch (decoder.decodeKey(record.key(), record.headers()).orElse(null)) {
@@ -189,11 +194,16 @@ final class IcebergRowBuilder {
         partitionValues.clearMisfits(row, errors);
         setMetadata(row, record);
         row.setField(IcebergMetadataColumns.SCHEMA_ID, value == null ? null : value.schemaId());
-        if (!errors.isEmpty()) {
-            row.setField(IcebergMetadataColumns.ERROR, UnpairedSurrogates.replaced(String.join("; ", errors)));
-            row.setField(IcebergMetadataColumns.RAW, wrapped(record.value()));
-        }
+        errors.forEach(error -> addError(row, record, error));
         return row;
+    }
+
+    static void addError(GenericRecord row, IcebergCommitRecordBuffer.Entry record, String error) {
+        Object earlier = row.getField(IcebergMetadataColumns.ERROR);
+        row.setField(
+                IcebergMetadataColumns.ERROR,
+                (earlier == null ? "" : earlier + "; ") + UnpairedSurrogates.replaced(error));
+        row.setField(IcebergMetadataColumns.RAW, wrapped(record.value()));
     }
 
     private GenericRecord filled(List<Filling> fillings, List<String> errors) throws IOException {
@@ -263,6 +273,11 @@ final class IcebergRowBuilder {
         if (needed.lastId() > columns.lastId()
                 && TypeUtil.indexById(needed.schema().asStruct()).size() > COLUMNS_MAX) {
             return Optional.empty();
+        }
+        if (kind == IcebergTableKind.UPSERT && needed.lastId() > columns.lastId()) {
+            // The table stands for its source, so a query shows the source's columns first.
+            mapping = new IcebergColumnMapping(needed.withValuesFirst(), shape);
+            needed = mapping.neededColumns();
         }
         if (!needed.schema().asStruct().equals(columns.schema().asStruct())) {
             listener.beforeChange();

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionKey;
-import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.types.Types;
 
 /** Writes the records of one Iceberg commit to Parquet files. Each row is fully decoded before it is written. */
 final class IcebergRowWriter {
@@ -42,23 +44,37 @@ final class IcebergRowWriter {
     /** Writes and removes all buffered records, and returns the files. */
     List<DataFile> write(IcebergCommitRecordBuffer round, IcebergTableLayout layout) throws IOException {
         rows.requireUsableSetup(round.records());
-        IcebergRecordPartitioner.Groups groups =
-                IcebergRecordPartitioner.group(table, layout, round.records(), rows::rowOf);
-        round.records().clear();
+        return write(round.records(), layout, rows::rowOf);
+    }
+
+    /** Writes and removes the records, with the rows that the source makes of them by means of {@link #rows}. */
+    List<DataFile> write(
+            Deque<IcebergCommitRecordBuffer.Entry> records,
+            IcebergTableLayout layout,
+            IcebergRecordPartitioner.RowSource source)
+            throws IOException {
+        IcebergRecordPartitioner.Groups groups = IcebergRecordPartitioner.group(table, layout, records, source);
+        records.clear();
         List<DataFile> files = new ArrayList<>();
         for (Map.Entry<PartitionKey, Deque<IcebergCommitRecordBuffer.Entry>> group :
                 groups.byPartition().entrySet()) {
             writer = table.writerOf(groups.spec(), group.getKey(), now);
             while (!group.getValue().isEmpty()) {
-                GenericRecord row = rows.rowOf(group.getValue().removeFirst());
+                Record row = source.rowOf(group.getValue().removeFirst());
                 errorRows += row.getField(IcebergMetadataColumns.ERROR) == null ? 0 : 1;
                 writer.write(row);
             }
             for (DataFile file : writer.finish()) {
-                files.add(files.size() < FILES_WITH_STATISTICS_MAX ? file : file.copyWithoutStats());
+                files.add(files.size() < FILES_WITH_STATISTICS_MAX ? file : withKeyBoundsOnly(file));
             }
         }
         return files;
+    }
+
+    /** Without the bounds of its keys, each later upsert would have to read the file. */
+    private DataFile withKeyBoundsOnly(DataFile file) {
+        Types.NestedField key = table.schema().findField(IcebergMetadataColumns.ROW_KEY);
+        return key == null ? file.copyWithoutStats() : file.copyWithStats(Set.of(key.fieldId()));
     }
 
     IcebergRowBuilder rows() {

@@ -1,7 +1,9 @@
 package io.lograft.table;
 
 import io.lograft.cli.table.IcebergExportParameters;
+import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
+import io.lograft.table.commit.TableSourceTopicState;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergErrorRowReplacer;
 import io.lograft.table.lake.IcebergTable;
@@ -10,7 +12,9 @@ import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.IcebergTableMaintenance;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,6 +42,8 @@ final class IcebergTableUpkeep {
     private final IcebergTableLayout layout;
     private final BooleanSupplier isStopping;
 
+    private final TableCatchUpTracker catchUp = new TableCatchUpTracker();
+
     private boolean isRepairDue;
     private long maintenanceDueNs;
     private String maintenanceFailure = "";
@@ -60,6 +66,11 @@ final class IcebergTableUpkeep {
         maintenanceDueNs = System.nanoTime()
                 + Math.min(
                         FIRST_MAINTENANCE.toNanos(), job.maintenanceInterval().toNanos());
+    }
+
+    /** Notes where a round begins, and the ends that the topic had at the given time or later. */
+    void roundBegins(TableSourceTopicState topicState, Instant time, Map<Integer, TableSourceOffset> stored) {
+        catchUp.update(topicState, time, stored);
     }
 
     /**
@@ -120,10 +131,16 @@ final class IcebergTableUpkeep {
         }
         boolean isBehind = false;
         try {
-            isBehind = IcebergTableMaintenance.run(
-                    catalog.load(origin), InstantSource.system(), setup.memory().writers());
+            // A job has no next round after which it could continue.
+            do {
+                isBehind = IcebergTableMaintenance.run(
+                        catalog.load(origin),
+                        InstantSource.system(),
+                        setup.memory().writers(),
+                        catchUp.caughtUpTo());
+            } while (isBehind && job.isUntilEnd() && isAtEnd && !isStopping.getAsBoolean());
             maintenanceFailure = isBehind
-                    ? "the table has more small files than one upkeep merges; if this lasts, choose a coarser"
+                    ? "the table has more files to merge than one upkeep takes; if this lasts, choose a coarser"
                             + " --partition-by or a longer --commit-interval"
                     : "";
         } catch (IOException | RuntimeException failed) {

@@ -1,6 +1,7 @@
 package io.lograft.table;
 
 import io.lograft.cli.table.IcebergExportParameters;
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.cli.table.IcebergTableStatus.State;
 import io.lograft.client.ConsumerRecord;
@@ -17,18 +18,17 @@ import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.IcebergTableLayout;
+import io.lograft.table.upsert.InvalidRecordException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
-import org.apache.iceberg.DataFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +77,7 @@ final class IcebergTableWriterTask implements Runnable {
     private long metadataBytes = TableMetadataBudget.UNKNOWN_BYTES;
 
     /** Lowered while the records are scattered over too many partitions for one commit. */
-    private long roundRecordsMax = Integer.MAX_VALUE;
+    private long roundRecordsMax;
 
     private int failureCount;
 
@@ -86,6 +86,8 @@ final class IcebergTableWriterTask implements Runnable {
 
     /** The last failure, which stays in the table's status until a round succeeds. */
     private String failure = "";
+
+    private State stateOfFailure = State.WAITING;
 
     private Optional<String> missingPartitionColumn = Optional.empty();
 
@@ -99,12 +101,17 @@ final class IcebergTableWriterTask implements Runnable {
         this.job = setup.job();
         this.topic = topic;
         this.core = core;
+        roundRecordsMax = recordsLimit();
         source = new TableSourceTopicReader(setup.cluster(), topic, setup.memory());
         layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
         decoding = new TableRecordDecoder(setup.registry(), topic, job.subjectOf(topic), job.decoding());
         report = new IcebergTableTaskReport(
                 IcebergTableStatus.unread(job.destination().nameOf(job.tableOf(topic))), Map.of());
         upkeep = new IcebergTableUpkeep(setup, topic, source, decoding, layout, this::isStopping);
+    }
+
+    private int recordsLimit() {
+        return job.kind() == IcebergTableKind.UPSERT ? IcebergUpsertWriter.RECORDS_MAX : Integer.MAX_VALUE;
     }
 
     IcebergTableTaskReport report() {
@@ -149,6 +156,11 @@ final class IcebergTableWriterTask implements Runnable {
     private void tryRound(IcebergTableCatalog catalog) throws InterruptedException {
         try {
             round(catalog);
+        } catch (InvalidRecordException invalid) {
+            // Each retry reads up to that record again, and the table is not running meanwhile.
+            backOff(State.STOPPED, invalid.getMessage());
+            failure = invalid.getMessage();
+            stateOfFailure = State.STOPPED;
         } catch (IOException | RuntimeException failed) {
             LOG.debug("a round of topic {} has failed", topic, failed);
             boolean isStarting = setup.start().roundFailed(topic, failed);
@@ -159,6 +171,7 @@ final class IcebergTableWriterTask implements Runnable {
     }
 
     private void round(IcebergTableCatalog catalog) throws IOException, InterruptedException {
+        Instant startTime = Instant.now();
         TableSourceTopicState topicState = source.describe();
         goal.update(topicState);
         switch (begin(catalog, topicState)) {
@@ -171,6 +184,7 @@ final class IcebergTableWriterTask implements Runnable {
                     return;
                 }
                 proven = new HashMap<>(start.marks());
+                upkeep.roundBegins(topicState, startTime, start.marks());
                 if (source.lacksMemory()) {
                     transferInTurn(catalog, topicState, start);
                 } else {
@@ -204,6 +218,12 @@ final class IcebergTableWriterTask implements Runnable {
         try {
             IcebergTable table = catalog.load(topicState.origin());
             updateReport(table, topicState);
+            if (table.position().kind() != job.kind()) {
+                return new TableCommitCore.Stop(
+                        job.kind() == IcebergTableKind.UPSERT
+                                ? "the table has a row for each record, so --upsert needs a new one; name it with --table or --to"
+                                : "the table has a row for each key; continue it with --upsert, or name another with --table or --to");
+            }
             TableSourceTopicId stored = table.position().origin();
             // In a restored cluster, the table's own topic still has its id.
             if (!stored.topicId().equals(topicState.origin().topicId())) {
@@ -244,11 +264,11 @@ final class IcebergTableWriterTask implements Runnable {
                     core.end(round.sizeBytes() == 0 ? Optional.of(topicState.origin()) : source.origin());
             if (commit.isPresent()) {
                 commit(catalog, topicState, commit.get(), round);
-                roundRecordsMax = Math.min(Integer.MAX_VALUE, 2 * roundRecordsMax);
+                roundRecordsMax = Math.min(recordsLimit(), 2 * roundRecordsMax);
             }
         } catch (IcebergRecordPartitioner.TooManyPartitions scattered) {
             // The next round reads the first half of these records again.
-            roundRecordsMax = round.records().size() / 2;
+            roundRecordsMax = round.addedCount() / 2;
             return;
         } catch (IcebergRowBuilder.UnusableSetup unusable) {
             // A round may end long before the first value that can be decoded.
@@ -354,7 +374,7 @@ final class IcebergTableWriterTask implements Runnable {
             // If another worker has written these records, their files would only be left over.
             if (commit.fits(table.position())) {
                 layout.applyTo(table);
-                commit(table, commit, round);
+                commit(table, topicState, commit, round);
             }
             updateReport(table, topicState);
         } finally {
@@ -362,27 +382,39 @@ final class IcebergTableWriterTask implements Runnable {
         }
     }
 
-    private void commit(IcebergTable table, TableCommitOffsets commit, IcebergCommitRecordBuffer round)
+    private void commit(
+            IcebergTable table,
+            TableSourceTopicState topicState,
+            TableCommitOffsets commit,
+            IcebergCommitRecordBuffer round)
             throws IOException, InterruptedException {
+        Optional<Long> snapshot = table.snapshotId();
         setup.memory().writers().acquire();
-        IcebergRowWriter writer;
-        List<DataFile> files;
+        IcebergRoundWriter.Written written;
         try {
-            writer = new IcebergRowWriter(table, decoding, Instant.now());
-            files = writer.write(round, layout);
+            written = writerOf(table, topicState).write(round, commit);
         } finally {
             setup.memory().writers().release();
         }
-        if (table.append(commit.plusErrorRows(writer.errorRows()), files, Instant.now())) {
-            commit.notes().forEach(note -> setup.warnings().accept(topic + ": " + note));
-        } else if (table.reloadedPosition().equals(commit.from())) {
+        if (written.commit().at(Instant.now())) {
+            written.offsets().notes().forEach(note -> setup.warnings().accept(topic + ": " + note));
+        } else if (table.reloadedPosition().equals(commit.from())
+                && table.snapshotId().equals(snapshot)) {
             throw new IOException("the commit was refused, although no other worker has written the table");
         }
+    }
+
+    private IcebergRoundWriter writerOf(IcebergTable table, TableSourceTopicState topicState) {
+        return switch (job.kind()) {
+            case APPEND -> IcebergRoundWriter.appending(table, decoding, layout, Instant.now());
+            case UPSERT -> new IcebergUpsertWriter(table, topicState, decoding, layout, Instant.now());
+        };
     }
 
     private void backOff(State state, String reason) throws InterruptedException {
         source.close();
         failure = state == State.WAITING ? reason : "";
+        stateOfFailure = State.WAITING;
         failureCount++;
         if (job.isUntilEnd() && (state == State.STOPPED || failureCount - startFailureCount == FAILURES_MAX)) {
             reportState(State.STOPPED, reason);
@@ -404,7 +436,7 @@ final class IcebergTableWriterTask implements Runnable {
                         .mapToObj(partition -> "partition " + partition + " has no leader")
                         .findFirst())
                 .ifPresentOrElse(
-                        reason -> reportState(State.WAITING, reason),
+                        reason -> reportState(failure.isEmpty() ? State.WAITING : stateOfFailure, reason),
                         () -> reportState(
                                 State.RUNNING,
                                 missingPartitionColumn

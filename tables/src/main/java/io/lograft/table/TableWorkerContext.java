@@ -143,8 +143,8 @@ record TableWorkerContext(
         job.requireOwnTables(List.of(topic));
         String table = job.tableOf(topic);
         return destination.catalog().isPresent()
-                ? new IcebergRestCatalogClient(store, destination, table, catalogConfig)
-                : new PathIcebergCatalog(store, destination.nameOf(table));
+                ? new IcebergRestCatalogClient(store, destination, table, job.kind(), catalogConfig)
+                : new PathIcebergCatalog(store, destination.nameOf(table), job.kind());
     }
 
     @Override

@@ -34,11 +34,12 @@ import org.apache.iceberg.types.Types;
 
 /** Takes values through a registry, the columns and Parquet, and shows what a reader gets. Write ' for " in all texts. */
 final class TableRig {
-    final TestLake lake = new TestLake();
+    final TestLake lake;
     Optional<String> subject = Optional.empty();
     Optional<Integer> subjectVersion = Optional.empty();
     ValueFormat valueFormat = ValueFormat.AUTO;
     boolean acceptsUndecoded;
+    boolean skipsInvalid;
     boolean hasKeySubject;
     boolean isRegistryDown;
     String deniedPath;
@@ -47,6 +48,14 @@ final class TableRig {
     private final List<ParsedSchema> schemas = new ArrayList<>();
     private IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
     long offset;
+
+    TableRig() {
+        this(new TestLake());
+    }
+
+    TableRig(TestLake lake) {
+        this.lake = lake;
+    }
 
     /** The following values have this schema. */
     TableRig schema(SchemaFormat format, String text) throws InvalidSchemaException {
@@ -112,7 +121,8 @@ final class TableRig {
                 ParsedSchemaFetcher.of(this::answer),
                 "orders",
                 subject,
-                new IcebergDecodingParameters(valueFormat, KeyFormat.AUTO, subjectVersion, acceptsUndecoded, false));
+                new IcebergDecodingParameters(
+                        valueFormat, KeyFormat.AUTO, subjectVersion, acceptsUndecoded, false, skipsInvalid));
     }
 
     private String answer(String path) throws IOException {
@@ -161,7 +171,7 @@ final class TableRig {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String text(Object value) {
+    static String text(Object value) {
         return switch (value) {
             case Record row ->
                 row.struct().fields().stream()

@@ -46,6 +46,22 @@ final class TablesArchitectureTest {
                     "java.util..");
 
     @ArchTest
+    static final ArchRule UPSERTS_ARE_DECIDED_WITHOUT_FILES = classes()
+            .that()
+            .resideInAPackage("..table.upsert")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "..table.upsert",
+                    "..table.column",
+                    "..table.commit",
+                    "..table.decode",
+                    "org.apache.iceberg.types",
+                    "org.apache.iceberg.util",
+                    "com.google.gson",
+                    "java..");
+
+    @ArchTest
     static final ArchRule DECODING_AND_THE_LAKE_DO_NOT_KNOW_THE_WORKER = noClasses()
             .that()
             .resideInAnyPackage("..table.decode", "..table.lake")

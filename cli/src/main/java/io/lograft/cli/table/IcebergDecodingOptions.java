@@ -36,19 +36,34 @@ final class IcebergDecodingOptions {
     @Option(names = "--decode-again", description = "At the start, decode the rows that have an error again.")
     private boolean decodesAgain;
 
+    @Option(
+            names = "--skip-invalid",
+            description =
+                    "With --upsert, skip the records that have no usable key or value, and note them in the table.")
+    private boolean skipsInvalid;
+
     /**
      * Returns the parameters, or throws if the options contradict each other.
      *
      * @param subject the option {@code --subject}, or null
      */
-    IcebergDecodingParameters parameters(CommandSpec spec, String subject) {
+    IcebergDecodingParameters parameters(CommandSpec spec, String subject, IcebergTableKind kind) {
         if (subjectVersion != null && (subject == null || subjectVersion < 1)) {
             throw new ParameterException(spec.commandLine(), "--subject-version needs --subject, and a number from 1");
         }
         if (subject != null && value != ValueFormat.AUTO) {
             throw new ParameterException(spec.commandLine(), "give either --subject or --value");
         }
+        if (kind == IcebergTableKind.UPSERT && (acceptsUndecoded || decodesAgain)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--upsert writes no rows for values that cannot be decoded, so it takes neither --accept-undecoded"
+                            + " nor --decode-again; --skip-invalid skips such records");
+        }
+        if (kind != IcebergTableKind.UPSERT && skipsInvalid) {
+            throw new ParameterException(spec.commandLine(), "--skip-invalid needs --upsert");
+        }
         return new IcebergDecodingParameters(
-                value, key, Optional.ofNullable(subjectVersion), acceptsUndecoded, decodesAgain);
+                value, key, Optional.ofNullable(subjectVersion), acceptsUndecoded, decodesAgain, skipsInvalid);
     }
 }

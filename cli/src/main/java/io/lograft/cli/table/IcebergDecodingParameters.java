@@ -8,7 +8,8 @@ public record IcebergDecodingParameters(
         KeyFormat key,
         Optional<Integer> subjectVersion,
         boolean acceptsUndecoded,
-        boolean decodesAgain) {
+        boolean decodesAgain,
+        boolean skipsInvalid) {
 
     public enum ValueFormat {
         AUTO,

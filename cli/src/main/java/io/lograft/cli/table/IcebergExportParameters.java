@@ -24,6 +24,7 @@ public record IcebergExportParameters(
         Optional<Pattern> topicPattern,
         IcebergTableDestination destination,
         TopicNameTemplate table,
+        IcebergTableKind kind,
         Optional<List<TablePartitionField>> partitioning,
         Map<String, String> tableProperties,
         Optional<Path> catalogConfig,

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  lograft table run --topic orders --to lake --until-end",
+            "  lograft table run --topic shop.public.customers --to lake --upsert",
             "  lograft table run --topic orders --to s3://lake/shop --s3-region eu-west-1",
             "  lograft table run --topic orders --to azure://acme/lake/shop --azure-credentials web-identity"
         })
@@ -63,10 +64,16 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     private String table = TopicNameTemplate.TOPIC.text();
 
     @Option(
+            names = "--upsert",
+            description = "Keep one row for each key, which a tombstone deletes. With Debezium's changes, the table has"
+                    + " the columns and the present rows of its source.")
+    private boolean isUpsert;
+
+    @Option(
             names = "--partition-by",
             paramLabel = "FIELDS",
             description = "The partitioning of new files, such as 'month(_timestamp), region, bucket(16, id)', or none."
-                    + " Default: the table's own, which is day(_timestamp) at first.")
+                    + " Default: the table's own, which at first is day(_timestamp), or none with --upsert.")
     private String partitioning;
 
     @Option(
@@ -195,11 +202,13 @@ final class IcebergTableRunCommand implements Callable<Integer> {
         IcebergTableDestination destination =
                 IcebergTableDestination.of(to, catalog, Objects.requireNonNullElse(namespace, "lograft"));
         stores.requireFitting(destination);
+        IcebergTableKind kind = isUpsert ? IcebergTableKind.UPSERT : IcebergTableKind.APPEND;
         return new IcebergExportParameters(
                 topics.stream().distinct().toList(),
                 pattern,
                 destination,
                 tableName,
+                kind,
                 Optional.ofNullable(partitioning).map(TablePartitionField::parseAll),
                 Map.copyOf(tableProperties),
                 Optional.ofNullable(catalogConfig),
@@ -208,7 +217,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 Objects.requireNonNullElseGet(group, () -> destination.defaultGroup(tableName)),
                 new CliSchemaRegistryLocator(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
                 subjectName,
-                decoding.parameters(spec, subject),
+                decoding.parameters(spec, subject, kind),
                 commitInterval,
                 upkeepInterval,
                 Optional.ofNullable(adoption),

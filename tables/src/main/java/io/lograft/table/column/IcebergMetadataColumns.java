@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 
 /** The metadata columns that every Iceberg table has, such as a record's partition, offset, timestamp and key. */
@@ -26,6 +27,12 @@ public final class IcebergMetadataColumns {
     public static final String SCHEMA_ID = "_schema_id";
     public static final String ERROR = "_error";
     public static final String RAW = "_raw";
+
+    /** In a table with upserts, the bytes that identify the row. */
+    public static final String ROW_KEY = "_row_key";
+
+    /** In a table with upserts, the time by which the records of different partitions are ordered. */
+    public static final String CHANGE_TIME = "_change_time_us";
 
     /** A table gets this column with its first decoded key. */
     public static final String KEY_VALUE = "_key_value";
@@ -59,6 +66,13 @@ public final class IcebergMetadataColumns {
             optional(9, ERROR, Types.StringType.get(), "Why the value could not be decoded"),
             optional(10, RAW, Types.BinaryType.get(), "The value, if it could not be decoded"));
 
+    /** The identities in the comments keep the fields of values out of these columns. */
+    public static final Schema UPSERT_SCHEMA = TypeUtil.join(
+            SCHEMA,
+            new Schema(
+                    optional(14, ROW_KEY, Types.BinaryType.get(), "What identifies the row (identity" + OF_RECORD),
+                    optional(15, CHANGE_TIME, Types.LongType.get(), "Microseconds since 1970 (time" + OF_RECORD)));
+
     public static final PartitionSpec BY_DAY =
             PartitionSpec.builderFor(SCHEMA).day(TIMESTAMP).build();
 
@@ -91,6 +105,11 @@ public final class IcebergMetadataColumns {
     /** Returns true if a top-level column is no metadata column. */
     static boolean isOfValue(TableColumnLink link) {
         return !isInEveryTable(link.name()) && link.aliases().stream().noneMatch(alias -> alias.endsWith(OF_RECORD));
+    }
+
+    /** Returns true if a top-level column of a table with upserts has a field of the records' values. */
+    public static boolean isOfSource(String name) {
+        return !isReserved(name) && !name.equals(ROW_KEY) && !name.equals(CHANGE_TIME);
     }
 
     /** Returns true if no new column of a record's value may have this name. */

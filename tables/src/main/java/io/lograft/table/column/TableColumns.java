@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -193,6 +194,14 @@ public final class TableColumns {
                 ? this
                 : new TableColumns(
                         new Schema(type.fields(), schema.identifierFieldIds()), newLastId, partitionNames, text);
+    }
+
+    /** Returns the columns with those of the values before the metadata columns, and otherwise in the same order. */
+    public TableColumns withValuesFirst() {
+        List<Types.NestedField> sorted = schema.columns().stream()
+                .sorted(Comparator.comparing(column -> !IcebergMetadataColumns.isOfValue(links.get(column.fieldId()))))
+                .toList();
+        return with(Types.StructType.of(sorted), lastId, List.of());
     }
 
     /** Returns the value of the table's property {@value #PROPERTY}. */

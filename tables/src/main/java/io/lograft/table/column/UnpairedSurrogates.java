@@ -13,7 +13,7 @@ public final class UnpairedSurrogates {
     }
 
     /** Returns the text with the prefix and four hexadecimal digits for each of them. */
-    static String escaped(String text, String prefix) {
+    public static String escaped(String text, String prefix) {
         return replace(text, half -> prefix + Integer.toHexString(half).toUpperCase(Locale.ROOT));
     }
 

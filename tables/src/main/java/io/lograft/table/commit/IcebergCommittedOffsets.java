@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.lograft.cli.table.IcebergTableKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +20,8 @@ import java.util.TreeMap;
  *
  * <pre>{"version":2,"cluster":"…","topic":"…","errorRows":0,"offsets":"150:3 98 0:-1"}</pre>
  *
- * <p>Version 1 is still read. It has {@code "offsets":{"0":[150,3],"1":[98,3],"2":[0,-1]}}.
+ * <p>Version 1 is still read. It has {@code "offsets":{"0":[150,3],"1":[98,3],"2":[0,-1]}}. Only a table with upserts
+ * has version 3, so that earlier workers refuse it, and can continue all other tables.
  *
  * @param marks the offset and leader epoch of each partition; empty until the first commit
  * @param errorRows how many of the rows have an error
@@ -29,6 +31,7 @@ import java.util.TreeMap;
  *     earlier topics, whose epochs may be higher. It is stored unless it is 0
  * @param highestEpoch the highest leader epoch that the marks of this topic have had, or -1. A mark loses its epoch when
  *     it skips deleted records. It is stored unless a mark still has it
+ * @param upsert empty if the table has a row for each record
  */
 public record IcebergCommittedOffsets(
         TableSourceTopicId origin,
@@ -36,8 +39,10 @@ public record IcebergCommittedOffsets(
         long errorRows,
         Map<String, Map<Integer, TableSourceOffset>> former,
         int epochBase,
-        int highestEpoch) {
-    private static final int VERSION = 2;
+        int highestEpoch,
+        Optional<UpsertTableState> upsert) {
+    private static final int APPEND_VERSION = 2;
+    private static final int UPSERT_VERSION = 3;
     private static final int FORMER_MAX = 20;
 
     public IcebergCommittedOffsets {
@@ -48,7 +53,7 @@ public record IcebergCommittedOffsets(
 
     /** Creates the position of a table that has had only one source topic. */
     public IcebergCommittedOffsets(TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
-        this(origin, marks, errorRows, Map.of(), 0, -1);
+        this(origin, marks, errorRows, Map.of(), 0, -1, Optional.empty());
     }
 
     static int highestEpochOf(Map<Integer, TableSourceOffset> marks) {
@@ -67,7 +72,7 @@ public record IcebergCommittedOffsets(
             left.pollFirstEntry();
         }
         int highest = next.topicId().equals(origin.topicId()) ? highestEpoch : -1;
-        return new IcebergCommittedOffsets(next, nextMarks, errorRows, left, epochOfRow(next, 0), highest);
+        return new IcebergCommittedOffsets(next, nextMarks, errorRows, left, epochOfRow(next, 0), highest, upsert);
     }
 
     /** Returns the {@code _epoch} of a record of this topic, or of another one that the table is adopting. */
@@ -87,17 +92,27 @@ public record IcebergCommittedOffsets(
                 : Optional.ofNullable(former.get(topic.topicId()));
     }
 
-    public static IcebergCommittedOffsets ofNewTable(TableSourceTopicId origin) {
-        return new IcebergCommittedOffsets(origin, Map.of(), 0);
+    public static IcebergCommittedOffsets ofNewTable(TableSourceTopicId origin, IcebergTableKind kind) {
+        IcebergCommittedOffsets first = new IcebergCommittedOffsets(origin, Map.of(), 0);
+        return kind == IcebergTableKind.UPSERT ? first.with(UpsertTableState.NEW) : first;
+    }
+
+    public IcebergTableKind kind() {
+        return upsert.isPresent() ? IcebergTableKind.UPSERT : IcebergTableKind.APPEND;
     }
 
     public IcebergCommittedOffsets plusErrorRows(long count) {
-        return new IcebergCommittedOffsets(origin, marks, errorRows + count, former, epochBase, highestEpoch);
+        return new IcebergCommittedOffsets(origin, marks, errorRows + count, former, epochBase, highestEpoch, upsert);
+    }
+
+    IcebergCommittedOffsets with(UpsertTableState state) {
+        return new IcebergCommittedOffsets(
+                origin, marks, errorRows, former, epochBase, highestEpoch, Optional.of(state));
     }
 
     public String encoded() {
         JsonObject json = new JsonObject();
-        json.addProperty("version", VERSION);
+        json.addProperty("version", upsert.isPresent() ? UPSERT_VERSION : APPEND_VERSION);
         json.addProperty("cluster", origin.clusterId());
         json.addProperty("topic", origin.topicId());
         json.addProperty("errorRows", errorRows);
@@ -113,6 +128,7 @@ public record IcebergCommittedOffsets(
         if (highestEpoch > highestEpochOf(marks)) {
             json.addProperty("highestEpoch", highestEpoch);
         }
+        upsert.ifPresent(state -> json.add("upsert", state.encoded()));
         return json.toString();
     }
 
@@ -132,7 +148,7 @@ public record IcebergCommittedOffsets(
     /** Throws an unchecked exception for any other text, and for the position of a later version. */
     public static IcebergCommittedOffsets decode(String text) {
         JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-        if (json.get("version").getAsInt() > VERSION) {
+        if (json.get("version").getAsInt() > UPSERT_VERSION) {
             throw new IllegalArgumentException("a later version of Lograft has written it");
         }
         Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
@@ -146,7 +162,8 @@ public record IcebergCommittedOffsets(
                 json.get("errorRows").getAsLong(),
                 former,
                 json.has("epochBase") ? json.get("epochBase").getAsInt() : 0,
-                json.has("highestEpoch") ? json.get("highestEpoch").getAsInt() : -1);
+                json.has("highestEpoch") ? json.get("highestEpoch").getAsInt() : -1,
+                Optional.ofNullable(json.getAsJsonObject("upsert")).map(UpsertTableState::decode));
     }
 
     private static Map<Integer, TableSourceOffset> decodeMarks(JsonElement offsets) {

@@ -1,6 +1,7 @@
 package io.lograft.table.commit;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An Iceberg table's offsets in its source topic before and after one commit. The new offsets are committed together
@@ -19,5 +20,14 @@ public record TableCommitOffsets(IcebergCommittedOffsets from, IcebergCommittedO
 
     public TableCommitOffsets plusErrorRows(long count) {
         return new TableCommitOffsets(from, to.plusErrorRows(count), notes);
+    }
+
+    public TableCommitOffsets with(UpsertTableState state) {
+        return new TableCommitOffsets(from, to.with(state), notes);
+    }
+
+    public TableCommitOffsets plusNotes(List<String> more) {
+        return new TableCommitOffsets(
+                from, to, Stream.concat(notes.stream(), more.stream()).toList());
     }
 }

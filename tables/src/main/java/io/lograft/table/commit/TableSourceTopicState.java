@@ -3,6 +3,8 @@ package io.lograft.table.commit;
 import io.lograft.model.OffsetGaps;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -25,5 +27,14 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
         return IntStream.range(0, partitionCount)
                 .filter(partition -> !logs.containsKey(partition))
                 .findFirst();
+    }
+
+    /** Returns the partitions that have records beyond these positions, or whose ends are unknown. */
+    public Set<Integer> unfinishedAt(Map<Integer, TableSourceOffset> marks) {
+        return IntStream.range(0, partitionCount)
+                .filter(partition -> !(logs.get(partition) instanceof Log log)
+                        || log.gaps().countBetween(marks.get(partition).offset(), log.end()) > 0)
+                .boxed()
+                .collect(Collectors.toSet());
     }
 }

@@ -10,7 +10,7 @@ import io.lograft.table.column.TableValueType;
  * @param messageType the full name of a Protobuf message; null in the other formats
  */
 public record DecodedTableRow(TableValueType shape, Object value, String messageType) {
-    DecodedTableRow(TableValueType shape, Object value) {
+    public DecodedTableRow(TableValueType shape, Object value) {
         this(shape, value, null);
     }
 }

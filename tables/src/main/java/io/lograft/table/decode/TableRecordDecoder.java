@@ -83,6 +83,11 @@ public final class TableRecordDecoder {
         return acceptsUndecoded;
     }
 
+    /** Returns true if a table with upserts continues without the records that it cannot use. */
+    public boolean skipsInvalid() {
+        return options.skipsInvalid();
+    }
+
     /** Returns true if {@code --value} names the format of all values. */
     public boolean ignoresSchemaIds() {
         return options.value() != IcebergDecodingParameters.ValueFormat.AUTO;

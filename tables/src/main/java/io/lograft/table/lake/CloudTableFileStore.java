@@ -62,9 +62,18 @@ public final class CloudTableFileStore implements TableFileStore {
 
     @Override
     public Optional<byte[]> read(String url) throws IOException {
+        return readIfPresent(url, CloudObjectStore::get);
+    }
+
+    @Override
+    public Optional<byte[]> read(String url, long position, int sizeBytes) throws IOException {
+        return readIfPresent(url, (bucket, key) -> bucket.get(key, position, sizeBytes));
+    }
+
+    private Optional<byte[]> readIfPresent(String url, Call<byte[]> read) throws IOException {
         return call(url, (bucket, key) -> {
             try {
-                return Optional.of(bucket.get(key));
+                return Optional.of(read.on(bucket, key));
             } catch (ObjectStoreException failed) {
                 if (failed.kind() == ObjectStoreException.Kind.MISSING) {
                     return Optional.empty();

@@ -118,13 +118,13 @@ public final class IcebergErrorRowReplacer {
     private int replaceIn(DataFile file) throws IOException {
         BitSet replaced = new BitSet();
         int position = 0;
-        try (CloseableIterable<Record> rows = IcebergRowCopier.rowsOf(table, file, table.schema())) {
+        try (CloseableIterable<Record> rows = IcebergRowCopier.rowsOf(lake, file, table.schema())) {
             for (Record row : rows) {
                 replaced.set(position++, row.getField(IcebergMetadataColumns.ERROR) != null && repair.replaces(row));
             }
         }
         if (!replaced.isEmpty()) {
-            added.addAll(IcebergRowCopier.copy(table, List.of(file), replaced, clock.instant()));
+            added.addAll(IcebergRowCopier.copy(lake, List.of(file), replaced, clock.instant()));
             removed.add(file);
             removedErrors += replaced.cardinality();
         }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.inmemory.InMemoryInputFile;
 import org.apache.iceberg.io.InputFile;
@@ -15,8 +16,8 @@ import org.apache.iceberg.io.SeekableInputStream;
 import org.apache.iceberg.io.SupportsBulkOperations;
 
 /**
- * Iceberg's {@code FileIO} on top of a {@link TableFileStore}. Files are read and written whole, so writing a table
- * needs no temporary directory.
+ * Iceberg's {@code FileIO} on top of a {@link TableFileStore}. Files are written whole, so writing a table needs no
+ * temporary directory.
  *
  * <p>Iceberg deletes the manifests of a commit that it believes was rejected. But a retry after a lost response is
  * rejected too, although the commit succeeded. So deletions are deferred until {@link #deleteRequested}.
@@ -63,6 +64,11 @@ final class IcebergFileIo implements SupportsBulkOperations {
     @Override
     public InputFile newInputFile(String url) {
         return new Input(url);
+    }
+
+    /** Returns a data file or a delete file, of which only the parts that are needed are read. */
+    InputFile inParts(ContentFile<?> file) {
+        return new RangedInputFile(store, file.location(), file.fileSizeInBytes());
     }
 
     @Override

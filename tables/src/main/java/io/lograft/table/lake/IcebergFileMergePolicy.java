@@ -10,18 +10,27 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Chooses which small data files of an Iceberg table are merged, among the files of one partition. Pure.
+ * Chooses which data files of an Iceberg table are merged or rewritten. Pure.
  */
 final class IcebergFileMergePolicy {
-    /** Larger files are left alone. A file is read into memory whole. */
+    /** Larger files are not merged with others. */
     static final long SMALL_BYTES = 16 << 20;
 
     private static final int FILES_MAX = 1_000;
+    private static final int ROWS_PER_DELETED_ROW_MIN = 10;
 
     /** The partitions of one merge, and whether more files wait that are not alone in their partitions. */
     record Choice(Set<Integer> partitions, boolean hasLeftOut) {}
 
     private IcebergFileMergePolicy() {}
+
+    /**
+     * Returns true if a file is rewritten without its deleted rows. Each commit that deletes a row rewrites the list of
+     * its file's deleted rows, and each query reads it. A lower share would copy more rows for each one that is deleted.
+     */
+    static boolean hasManyDeletedRows(long deletedRows, long allRows) {
+        return deletedRows * ROWS_PER_DELETED_ROW_MIN >= allRows;
+    }
 
     /**
      * Chooses the partitions with the most small files, as far as they have at most so many together. It takes at least

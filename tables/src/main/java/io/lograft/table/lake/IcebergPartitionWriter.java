@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.PartitionData;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
@@ -38,6 +39,7 @@ public final class IcebergPartitionWriter {
     private final Instant now;
     private final List<DataFile> finished = new ArrayList<>();
     private DataWriter<Record> open;
+    private String ending = IcebergDataFileName.ROWS_ENDING;
     private long rowCount;
     private boolean isBroken;
 
@@ -49,6 +51,18 @@ public final class IcebergPartitionWriter {
         this.spec = spec;
         this.partition = partition;
         this.now = now;
+    }
+
+    /** Its rows are never read by a query, so they go to the partition in which all values are null. */
+    static IcebergPartitionWriter ofDeletedKeys(Table table, Instant now) {
+        IcebergPartitionWriter writer = new IcebergPartitionWriter(
+                table,
+                table::schema,
+                table.spec(),
+                new PartitionData(table.spec().partitionType()),
+                now);
+        writer.ending = IcebergDataFileName.DELETED_KEYS_ENDING;
+        return writer;
     }
 
     /** The row must have the table's present schema. Call {@link #endFile} when that changes. */
@@ -66,8 +80,7 @@ public final class IcebergPartitionWriter {
     }
 
     private DataWriter<Record> begin() throws IOException {
-        String url = table.locationProvider().newDataLocation(new IcebergDataFileName(table.uuid(), now).unique());
-        return Parquet.writeData(table.io().newOutputFile(url))
+        return Parquet.writeData(new IcebergDataFileName(table.uuid(), now).newFileIn(table, ending))
                 .forTable(table)
                 .schema(schema.get())
                 // These bound the memory, whatever the table's properties say, and also with large rows.

@@ -1,7 +1,8 @@
 package io.lograft.table.lake;
 
 import io.lograft.cli.table.IcebergTableDestination;
-import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.cli.table.IcebergTableKind;
+import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.util.HashMap;
@@ -31,13 +32,19 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
     private final IcebergFileIo files;
     private final IcebergTableDestination destination;
     private final TableIdentifier name;
+    private final IcebergTableKind kind;
     private final Map<String, String> properties = new HashMap<>(DEFAULTS);
 
     /** Null until the catalog has answered. */
     private RESTSessionCatalog catalog;
 
     public IcebergRestCatalogClient(
-            TableFileStore store, IcebergTableDestination destination, String table, Map<String, String> config) {
+            TableFileStore store,
+            IcebergTableDestination destination,
+            String table,
+            IcebergTableKind kind,
+            Map<String, String> config) {
+        this.kind = kind;
         this.files = new IcebergFileIo(store);
         this.destination = destination;
         this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), table);
@@ -63,10 +70,11 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
 
     private IcebergTable loadOrCreate(TableSourceTopicId origin) throws IOException {
         connect();
+        IcebergCommittedOffsets first = IcebergCommittedOffsets.ofNewTable(origin, kind);
         try {
-            return new IcebergTable(catalog.loadTable(session, name), files, origin);
+            return new IcebergTable(catalog.loadTable(session, name), files, first);
         } catch (NoSuchTableException | NoSuchNamespaceException missing) {
-            return new IcebergTable(create(origin), files, origin);
+            return new IcebergTable(create(first), files, first);
         }
     }
 
@@ -90,15 +98,15 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
         }
     }
 
-    private Table create(TableSourceTopicId origin) {
+    private Table create(IcebergCommittedOffsets first) {
         if (!catalog.namespaceExists(session, name.namespace())) {
             catalog.createNamespace(session, name.namespace(), new HashMap<>());
         }
-        return catalog.buildTable(session, name, IcebergMetadataColumns.SCHEMA)
-                .withPartitionSpec(IcebergMetadataColumns.BY_DAY)
+        return catalog.buildTable(session, name, IcebergTableLayout.firstSchema(kind))
+                .withPartitionSpec(IcebergTableLayout.firstPartitioning(kind))
                 .withLocation(
                         destination.url().map(url -> url + "/" + name.name()).orElse(null))
-                .withProperties(IcebergTable.firstProperties(origin))
+                .withProperties(IcebergTable.firstProperties(first))
                 .create();
     }
 

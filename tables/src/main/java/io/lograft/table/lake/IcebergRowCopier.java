@@ -24,7 +24,9 @@ final class IcebergRowCopier {
      *
      * @param leftOut the positions of the rows that are not copied, counted through all the files
      */
-    static List<DataFile> copy(Table table, List<DataFile> files, BitSet leftOut, Instant now) throws IOException {
+    static List<DataFile> copy(IcebergTable lake, List<DataFile> files, BitSet leftOut, Instant now)
+            throws IOException {
+        Table table = lake.iceberg();
         // From format version 3 on, a row keeps its id and the number of the commit that wrote it.
         Schema schema = TableUtil.supportsRowLineage(table)
                 ? MetadataColumns.schemaWithRowLineage(table.schema())
@@ -34,7 +36,7 @@ final class IcebergRowCopier {
                 table, () -> schema, table.specs().get(first.specId()), first.partition(), now);
         long position = 0;
         for (DataFile file : files) {
-            try (CloseableIterable<Record> rows = rowsOf(table, file, schema)) {
+            try (CloseableIterable<Record> rows = rowsOf(lake, file, schema)) {
                 for (Record row : rows) {
                     if (position >= leftOut.length() || !leftOut.get((int) position)) {
                         writer.write(row);
@@ -46,8 +48,8 @@ final class IcebergRowCopier {
         return writer.finish();
     }
 
-    static CloseableIterable<Record> rowsOf(Table table, DataFile file, Schema columns) {
-        return Parquet.read(table.io().newInputFile(file.location()))
+    static CloseableIterable<Record> rowsOf(IcebergTable lake, DataFile file, Schema columns) {
+        return Parquet.read(lake.files().inParts(file))
                 .project(columns)
                 .createReaderFunc(stored -> GenericParquetReaders.buildReader(columns, stored, lineageOf(file)))
                 .build();

@@ -1,10 +1,12 @@
 package io.lograft.table.lake;
 
+import io.lograft.cli.table.IcebergTableKind;
+import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.column.TableColumns;
 import io.lograft.table.column.UnusableTableException;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
-import io.lograft.table.commit.TableSourceTopicId;
+import io.lograft.table.commit.UpsertTableState;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -13,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -24,6 +28,7 @@ import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
@@ -53,12 +58,14 @@ public final class IcebergTable {
 
     private static final int NOTES_MAX = 200;
 
-    /** The properties of a new table. A table that its owner has created gets those that it lacks. */
-    static final Map<String, String> DEFAULTS = Map.of(
+    private static final Map<String, String> DEFAULTS = Map.of(
             TableProperties.MAX_SNAPSHOT_AGE_MS,
             Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()),
             TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,
             "true");
+
+    /** Iceberg's default of 16 bytes would not tell files apart whose keys begin alike. */
+    private static final String KEY_METRICS = "truncate(128)";
 
     /** About what a column takes in the JSON of one schema. */
     private static final int COLUMN_BYTES = 100;
@@ -72,19 +79,29 @@ public final class IcebergTable {
     private final Table table;
     private final IcebergFileIo files;
     private final UUID id;
-    private final TableSourceTopicId origin;
+    private final IcebergCommittedOffsets first;
 
-    /** An empty table that no worker has written yet begins with the topic {@code origin}. */
-    IcebergTable(Table table, IcebergFileIo files, TableSourceTopicId origin) {
+    /** An empty table that no worker has written yet has the position {@code first}. */
+    IcebergTable(Table table, IcebergFileIo files, IcebergCommittedOffsets first) {
         this.table = table;
         this.files = files;
         this.id = table.uuid();
-        this.origin = origin;
+        this.first = first;
     }
 
-    static Map<String, String> firstProperties(TableSourceTopicId origin) {
+    /** Returns the properties of a new table. A table that its owner has created gets those that it lacks. */
+    static Map<String, String> defaultsOf(IcebergTableKind kind) {
         Map<String, String> properties = new HashMap<>(DEFAULTS);
-        properties.put(POSITION, IcebergCommittedOffsets.ofNewTable(origin).encoded());
+        if (kind == IcebergTableKind.UPSERT) {
+            properties.put(
+                    TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + IcebergMetadataColumns.ROW_KEY, KEY_METRICS);
+        }
+        return properties;
+    }
+
+    static Map<String, String> firstProperties(IcebergCommittedOffsets first) {
+        Map<String, String> properties = defaultsOf(first.kind());
+        properties.put(POSITION, first.encoded());
         properties.put(TableProperties.FORMAT_VERSION, "2");
         return properties;
     }
@@ -112,9 +129,7 @@ public final class IcebergTable {
                 .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
                 .findFirst()
                 .or(() -> positionInProperties(table))
-                .or(() -> isEmpty(table)
-                        ? Optional.of(IcebergCommittedOffsets.ofNewTable(origin).encoded())
-                        : Optional.empty())
+                .or(() -> isEmpty(table) ? Optional.of(first.encoded()) : Optional.empty())
                 .orElseThrow(() -> new UnusableTableException(
                         "the table has rows, but no worker has written it; choose another destination"));
         try {
@@ -147,7 +162,19 @@ public final class IcebergTable {
     }
 
     public long rowCount() {
-        return total(SnapshotSummary.TOTAL_RECORDS_PROP);
+        return position()
+                .upsert()
+                .map(UpsertTableState::rows)
+                .orElseGet(() -> total(SnapshotSummary.TOTAL_RECORDS_PROP));
+    }
+
+    /** Returns the id of the current snapshot, as of the last load or commit. */
+    public Optional<Long> snapshotId() {
+        return snapshotIdOf(table);
+    }
+
+    static Optional<Long> snapshotIdOf(Table table) {
+        return Optional.ofNullable(table.currentSnapshot()).map(Snapshot::snapshotId);
     }
 
     private long total(String name) {
@@ -234,15 +261,27 @@ public final class IcebergTable {
         if (written.stream().anyMatch(file -> isTooOld(file, now))) {
             return false;
         }
+        return commit(commit, now, current -> true, transaction -> {
+            AppendFiles append = transaction.newAppend();
+            written.forEach(append::appendFile);
+            return append;
+        });
+    }
+
+    /** Commits a snapshot as {@link #append} does, if the table as it is then also meets the condition. */
+    <T extends SnapshotUpdate<T>> boolean commit(
+            TableCommitOffsets commit, Instant now, Predicate<Table> condition, Function<Transaction, T> snapshot)
+            throws IOException {
         Schema ofFiles = schema();
         files.cancelDeletions();
         try {
             Transaction both = table.newTransaction();
-            AppendFiles append = IcebergThreadPool.usedBy(both.newAppend());
-            written.forEach(append::appendFile);
-            // Iceberg retries an append on top of any other commit, and asks this again each time.
-            append.set(POSITION, commit.to().encoded())
-                    .validateWith(ancestors -> isSame(both.table(), ofFiles) && commit.fits(positionOf(both.table())))
+            // Iceberg retries a commit on top of any other one, and asks this again each time.
+            IcebergThreadPool.usedBy(snapshot.apply(both))
+                    .set(POSITION, commit.to().encoded())
+                    .validateWith(ancestors -> isSame(both.table(), ofFiles)
+                            && commit.fits(positionOf(both.table()))
+                            && condition.test(both.table()))
                     .commit();
             UpdateProperties properties =
                     both.updateProperties().set(POSITION, commit.to().encoded());

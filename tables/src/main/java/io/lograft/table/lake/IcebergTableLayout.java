@@ -1,5 +1,6 @@
 package io.lograft.table.lake;
 
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.cli.table.TablePartitionField;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.column.UnusableTableException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
@@ -31,14 +33,26 @@ import org.apache.iceberg.types.Types;
  * @param partitioning empty if the table's own partitioning stays
  */
 public record IcebergTableLayout(Optional<List<TablePartitionField>> partitioning, Map<String, String> properties) {
+    /** Returns the columns of a new table. */
+    public static Schema firstSchema(IcebergTableKind kind) {
+        return kind == IcebergTableKind.UPSERT ? IcebergMetadataColumns.UPSERT_SCHEMA : IcebergMetadataColumns.SCHEMA;
+    }
+
+    /** With upserts, the day of a row would be that of its last change, for which no query asks. */
+    static PartitionSpec firstPartitioning(IcebergTableKind kind) {
+        return kind == IcebergTableKind.UPSERT ? PartitionSpec.unpartitioned() : IcebergMetadataColumns.BY_DAY;
+    }
+
     /** Commits only what differs. A table that its owner has created also gets the columns that every row has. */
     public void applyTo(IcebergTable lake) {
         Table table = lake.iceberg();
         Map<String, String> wanted = new HashMap<>(properties);
         if (!table.properties().containsKey(IcebergTable.POSITION)) {
-            addMetadataColumns(table);
-            IcebergTable.DEFAULTS.forEach(
-                    (key, value) -> wanted.putIfAbsent(key, table.properties().getOrDefault(key, value)));
+            IcebergTableKind kind = lake.position().kind();
+            addMetadataColumns(table, firstSchema(kind));
+            IcebergTable.defaultsOf(kind)
+                    .forEach((key, value) ->
+                            wanted.putIfAbsent(key, table.properties().getOrDefault(key, value)));
         }
         // Tables of Lograft 0.5.0 lack it, and a catalog would keep every version of their metadata.
         if (!table.properties().containsKey(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)) {
@@ -48,10 +62,10 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
         applyPartitioningTo(lake);
     }
 
-    private static void addMetadataColumns(Table table) {
+    private static void addMetadataColumns(Table table, Schema metadata) {
         requireOptional(table.schema(), table.schema().asStruct());
         UpdateSchema update = table.updateSchema();
-        for (Types.NestedField needed : IcebergMetadataColumns.SCHEMA.columns()) {
+        for (Types.NestedField needed : metadata.columns()) {
             Types.NestedField column = table.schema().findField(needed.name());
             if (column == null) {
                 update.addColumn(needed.name(), needed.type(), needed.doc());

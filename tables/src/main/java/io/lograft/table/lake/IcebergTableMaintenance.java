@@ -1,6 +1,7 @@
 package io.lograft.table.lake;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import org.apache.iceberg.TableProperties;
@@ -16,12 +17,14 @@ public final class IcebergTableMaintenance {
     /**
      * Holds one of the {@code writers} permits while it merges a group of files, and at no other time.
      *
-     * @return true if the table has more small files than one run merges, so that the next should follow soon
+     * @param caughtUpTo the table has all records that its topic had at this time
+     * @return true if the table has more files to merge than one run merges, so that the next should follow soon
      */
-    public static boolean run(IcebergTable table, InstantSource clock, Semaphore writers)
+    public static boolean run(IcebergTable table, InstantSource clock, Semaphore writers, Instant caughtUpTo)
             throws IOException, InterruptedException {
         try {
-            return new IcebergSmallFileMerger(table, clock, writers, IcebergSmallFileMerger.CANDIDATES_MAX).run();
+            return new IcebergSmallFileMerger(table, clock, writers, IcebergSmallFileMerger.CANDIDATES_MAX)
+                    .run(caughtUpTo);
         } finally {
             // A file that cannot be merged must not let the metadata grow.
             if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {

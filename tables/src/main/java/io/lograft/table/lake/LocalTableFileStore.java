@@ -2,6 +2,7 @@ package io.lograft.table.lake;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -11,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,6 +27,17 @@ public final class LocalTableFileStore implements TableFileStore {
     public Optional<byte[]> read(String url) throws IOException {
         try {
             return Optional.of(Files.readAllBytes(pathOf(url)));
+        } catch (NoSuchFileException missing) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<byte[]> read(String url, long position, int sizeBytes) throws IOException {
+        try (FileChannel in = FileChannel.open(pathOf(url), StandardOpenOption.READ)) {
+            byte[] bytes = new byte[sizeBytes];
+            int count = Channels.newInputStream(in.position(position)).readNBytes(bytes, 0, sizeBytes);
+            return Optional.of(count == sizeBytes ? bytes : Arrays.copyOf(bytes, count));
         } catch (NoSuchFileException missing) {
             return Optional.empty();
         }

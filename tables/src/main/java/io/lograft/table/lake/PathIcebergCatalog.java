@@ -1,6 +1,7 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.cli.table.IcebergTableKind;
+import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import org.apache.iceberg.BaseTable;
@@ -10,25 +11,29 @@ import org.apache.iceberg.TableMetadata;
 public final class PathIcebergCatalog implements IcebergTableCatalog {
     private final TableFileStore store;
     private final String location;
+    private final IcebergTableKind kind;
     private boolean isFenceTested;
 
-    public PathIcebergCatalog(TableFileStore store, String location) {
+    /** A new table gets the kind. */
+    public PathIcebergCatalog(TableFileStore store, String location, IcebergTableKind kind) {
         this.store = store;
         this.location = location;
+        this.kind = kind;
     }
 
     @Override
     public IcebergTable load(TableSourceTopicId origin) throws IOException {
+        IcebergCommittedOffsets first = IcebergCommittedOffsets.ofNewTable(origin, kind);
         IcebergFileIo files = new IcebergFileIo(store);
         IcebergPathTableOperations versions = new IcebergPathTableOperations(files, location);
         if (versions.refresh() == null) {
             versions.commit(
                     null,
                     TableMetadata.newTableMetadata(
-                            IcebergMetadataColumns.SCHEMA,
-                            IcebergMetadataColumns.BY_DAY,
+                            IcebergTableLayout.firstSchema(kind),
+                            IcebergTableLayout.firstPartitioning(kind),
                             location,
-                            IcebergTable.firstProperties(origin)));
+                            IcebergTable.firstProperties(first)));
         }
         // Iceberg's metadata has absolute paths, so a copy would expire and delete the files of its original.
         if (!versions.isAtItsLocation()) {
@@ -41,6 +46,6 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
             versions.requireFencing();
             isFenceTested = true;
         }
-        return new IcebergTable(new BaseTable(versions, location), files, origin);
+        return new IcebergTable(new BaseTable(versions, location), files, first);
     }
 }

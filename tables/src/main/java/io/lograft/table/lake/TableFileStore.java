@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The storage for the files of Iceberg tables, which are read and written whole by URL. A write is atomic, and durable
+ * The storage for the files of Iceberg tables, which are named by URLs. A write is atomic, and durable
  * when it returns. Thread-safe.
  */
 public interface TableFileStore extends AutoCloseable {
     /** Reads a file, or returns empty if it does not exist. */
     Optional<byte[]> read(String url) throws IOException;
+
+    /** Reads a part of a file, which is shorter if the file ends before. */
+    Optional<byte[]> read(String url, long position, int sizeBytes) throws IOException;
 
     void write(String url, List<ByteBuffer> parts) throws IOException;
 

@@ -1,5 +1,6 @@
 package io.lograft.table.commit;
 
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.model.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +37,8 @@ final class SimTable {
     private final Random random;
     private final Mistake mistake;
     private final List<List<Entry>> logs = new ArrayList<>(List.of(new ArrayList<>()));
-    private final List<Version> versions =
-            new ArrayList<>(List.of(new Version(IcebergCommittedOffsets.ofNewTable(ORIGIN), List.of())));
+    private final List<Version> versions = new ArrayList<>(
+            List.of(new Version(IcebergCommittedOffsets.ofNewTable(ORIGIN, IcebergTableKind.APPEND), List.of())));
     private final List<Request> inFlight = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
     private int epoch;

@@ -3,6 +3,7 @@ package io.lograft.table.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.table.IcebergExportParameters.Adoption;
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.model.OffsetGaps;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +60,30 @@ class TableCommitCoreTest {
 
         assertThat(IcebergCommittedOffsets.decode(text))
                 .isEqualTo(new IcebergCommittedOffsets(
-                        ORIGIN, STORED.marks(), 2, Map.of("u", Map.of(0, TableSourceOffset.at(9))), 0, -1));
+                        ORIGIN,
+                        STORED.marks(),
+                        2,
+                        Map.of("u", Map.of(0, TableSourceOffset.at(9))),
+                        0,
+                        -1,
+                        Optional.empty()));
+    }
+
+    @Test
+    void aTableWithUpsertsHasAVersionThatEarlierWorkersRefuse() {
+        String text = ("{'version':3,'cluster':'c','topic':'t','errorRows':2,'offsets':'150:3',"
+                        + "'upsert':{'rows':5,'key':'(id number)','truncation':[1,9]}}")
+                .replace('\'', '"');
+        IcebergCommittedOffsets position =
+                STORED.with(new UpsertTableState(5, Optional.of("(id number)"), Optional.of(new ChangeOrder(1, 9))));
+
+        assertThat(position.encoded()).isEqualTo(text);
+        assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(position);
     }
 
     @Test
     void aNewTableBeginsAtTheFirstRecordsOnceAllAreKnown() {
-        IcebergCommittedOffsets empty = IcebergCommittedOffsets.ofNewTable(ORIGIN);
+        IcebergCommittedOffsets empty = IcebergCommittedOffsets.ofNewTable(ORIGIN, IcebergTableKind.APPEND);
 
         assertThat(core.begin(empty, topic(ORIGIN, from(40)))).isEqualTo(at(TableSourceOffset.at(40)));
         assertThat(core.begin(empty, new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(40)))))
@@ -196,7 +215,7 @@ class TableCommitCoreTest {
         Map<Integer, TableSourceOffset> marks =
                 Map.of(0, new TableSourceOffset(after + 2, 50), 1, new TableSourceOffset(150, 50));
         IcebergCommittedOffsets stored = new IcebergCommittedOffsets(
-                new TableSourceTopicId("c", "recreated"), Map.of(), 0, Map.of("t", marks), 0, -1);
+                new TableSourceTopicId("c", "recreated"), Map.of(), 0, Map.of("t", marks), 0, -1, Optional.empty());
         TableSourceTopicState.Log jumped =
                 new TableSourceTopicState.Log(0, after + 5, new OffsetGaps(List.of(100L, after)), uncleanEpoch);
         TableSourceTopicState topic =

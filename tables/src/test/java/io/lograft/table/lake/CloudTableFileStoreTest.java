@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.cli.table.IcebergTableKind;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -57,20 +58,21 @@ final class CloudTableFileStoreTest {
     @Test
     void aTableInAzureIsAtItsLocationInEverySpelling() throws IOException {
         TestLake lake = new TestLake();
-        new PathIcebergCatalog(lake, "wasbs://lake@acme.blob.core.windows.net/orders").load(TestLake.ORIGIN);
+        new PathIcebergCatalog(lake, "wasbs://lake@acme.blob.core.windows.net/orders", IcebergTableKind.APPEND)
+                .load(TestLake.ORIGIN);
         String same = "abfss://lake@acme.dfs.core.windows.net/orders";
         String other = "abfss://lake@other.dfs.core.windows.net/orders";
         Map.copyOf(lake.files)
                 .forEach((url, bytes) -> Stream.of(same, other)
                         .forEach(location -> lake.files.put(url.replaceFirst(".*/orders", location), bytes)));
 
-        assertThat(new PathIcebergCatalog(lake, same)
+        assertThat(new PathIcebergCatalog(lake, same, IcebergTableKind.APPEND)
                         .load(TestLake.ORIGIN)
                         .iceberg()
                         .location())
                 .startsWith("wasbs://");
         assertThatIOException()
-                .isThrownBy(() -> new PathIcebergCatalog(lake, other).load(TestLake.ORIGIN))
+                .isThrownBy(() -> new PathIcebergCatalog(lake, other, IcebergTableKind.APPEND).load(TestLake.ORIGIN))
                 .withMessageContaining("cannot be moved");
     }
 

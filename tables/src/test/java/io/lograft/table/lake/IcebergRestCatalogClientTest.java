@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lograft.cli.table.IcebergTableDestination;
+import io.lograft.cli.table.IcebergTableKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,8 +36,8 @@ class IcebergRestCatalogClientTest {
                 Optional.empty(),
                 Optional.of("http://127.0.0.1:" + server.getAddress().getPort()),
                 "shop");
-        try (IcebergTableCatalog catalog =
-                new IcebergRestCatalogClient(lake, destination, "orders", Map.of("credential", "worker:secret"))) {
+        try (IcebergTableCatalog catalog = new IcebergRestCatalogClient(
+                lake, destination, "orders", IcebergTableKind.APPEND, Map.of("credential", "worker:secret"))) {
             catalog.load(TestLake.ORIGIN);
             validToken.incrementAndGet();
             assertThat(catalog.load(TestLake.ORIGIN).rowCount()).isZero();

@@ -3,6 +3,7 @@ package io.lograft.table.lake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
@@ -78,7 +79,7 @@ class IcebergTableGrowthTest {
         }
     };
 
-    private final PathIcebergCatalog catalog = new PathIcebergCatalog(lake, TestLake.LOCATION);
+    private final PathIcebergCatalog catalog = new PathIcebergCatalog(lake, TestLake.LOCATION, IcebergTableKind.APPEND);
     private Instant now = TestLake.NOW;
     private long offset = 100_000_000;
 
@@ -149,7 +150,7 @@ class IcebergTableGrowthTest {
         IcebergTable table = catalog.load(TestLake.ORIGIN);
         new IcebergSmallFileMerger(
                         table, InstantSource.fixed(now), new Semaphore(1), IcebergSmallFileMerger.CANDIDATES_MAX)
-                .run();
+                .run(now);
         IcebergSnapshotExpiry.run(table, Instant.now());
         new IcebergOrphanFileCleaner(table).run(now);
     }

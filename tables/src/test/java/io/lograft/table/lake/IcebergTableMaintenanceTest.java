@@ -48,7 +48,7 @@ class IcebergTableMaintenanceTest {
     }
 
     private void upkeepAt(Instant now) throws Exception {
-        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(now), new Semaphore(1));
+        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(now), new Semaphore(1), NOW);
     }
 
     private List<String> stored(String suffix) {
@@ -117,7 +117,7 @@ class IcebergTableMaintenanceTest {
         IcebergTable rival = lake.load();
         upkeepAt(NOW);
 
-        IcebergTableMaintenance.run(rival, InstantSource.fixed(NOW), new Semaphore(1));
+        IcebergTableMaintenance.run(rival, InstantSource.fixed(NOW), new Semaphore(1), NOW);
 
         assertThat(lake.dataFiles()).hasSize(1);
         assertThat(lake.offsets()).containsExactly(0L, 1L, 2L);
@@ -146,10 +146,10 @@ class IcebergTableMaintenanceTest {
     @Test
     void onlyOldOrphansOfThisTableAreDeleted() throws Exception {
         UUID id = lake.load().iceberg().uuid();
-        String orphan = DATA + new IcebergDataFileName(id, NOW).unique();
+        String orphan = DATA + new IcebergDataFileName(id, NOW).unique(".parquet");
         List<String> kept = List.of(
-                DATA + new IcebergDataFileName(id, MUCH_LATER.minus(Duration.ofDays(2))).unique(),
-                DATA + new IcebergDataFileName(new UUID(1, 2), NOW).unique(),
+                DATA + new IcebergDataFileName(id, MUCH_LATER.minus(Duration.ofDays(2))).unique(".parquet"),
+                DATA + new IcebergDataFileName(new UUID(1, 2), NOW).unique(".parquet"),
                 DATA + "00000-0-of-spark.parquet");
         kept.forEach(url -> lake.files.put(url, new byte[1]));
         lake.files.put(orphan, new byte[1]);
@@ -263,7 +263,7 @@ class IcebergTableMaintenanceTest {
     void aMergeThatLeavesFilesOutAsksForAnother() throws Exception {
         InstantSource clock = InstantSource.fixed(NOW.plus(Duration.ofDays(2)));
 
-        assertThat(new IcebergSmallFileMerger(lake.load(), clock, new Semaphore(1), 2).run())
+        assertThat(new IcebergSmallFileMerger(lake.load(), clock, new Semaphore(1), 2).run(NOW))
                 .isTrue();
         assertThat(lake.dataFiles()).hasSize(2);
     }
@@ -325,7 +325,7 @@ class IcebergTableMaintenanceTest {
         table.updateProperties()
                 .set(TableProperties.WRITE_DATA_LOCATION, "file:///other")
                 .commit();
-        lake.files.put("file:///other/" + new IcebergDataFileName(table.uuid(), NOW).unique(), new byte[1]);
+        lake.files.put("file:///other/" + new IcebergDataFileName(table.uuid(), NOW).unique(".parquet"), new byte[1]);
         appendUpTo(lake.load(), 4);
 
         upkeepAt(MUCH_LATER);
@@ -346,7 +346,7 @@ class IcebergTableMaintenanceTest {
             }
         };
 
-        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(MUCH_LATER), taken);
+        IcebergTableMaintenance.run(lake.load(), InstantSource.fixed(MUCH_LATER), taken, NOW);
 
         assertThat(stored(".parquet")).hasSize(1);
     }

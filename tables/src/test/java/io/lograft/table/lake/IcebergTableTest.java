@@ -8,6 +8,7 @@ import static io.lograft.table.lake.TestLake.rowAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.cli.table.IcebergTableKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,8 +66,10 @@ class IcebergTableTest {
     @Test
     void theSecondOfTwoWritersIsRefused(@TempDir Path directory) throws IOException {
         String location = "file://" + directory.resolve("größe 1%");
-        IcebergTable first = new PathIcebergCatalog(new LocalTableFileStore(), location).load(TestLake.ORIGIN);
-        IcebergTable second = new PathIcebergCatalog(new LocalTableFileStore(), location).load(TestLake.ORIGIN);
+        IcebergTable first = new PathIcebergCatalog(new LocalTableFileStore(), location, IcebergTableKind.APPEND)
+                .load(TestLake.ORIGIN);
+        IcebergTable second = new PathIcebergCatalog(new LocalTableFileStore(), location, IcebergTableKind.APPEND)
+                .load(TestLake.ORIGIN);
 
         assertThat(appendUpTo(first, 3)).isTrue();
         assertThat(appendUpTo(second, 4)).isFalse();
@@ -119,7 +122,7 @@ class IcebergTableTest {
 
     @Test
     void aCommitThatTheCatalogHasConfirmedAndLostIsWrittenAgain() throws IOException {
-        PathIcebergCatalog catalog = new PathIcebergCatalog(lake, TestLake.LOCATION);
+        PathIcebergCatalog catalog = new PathIcebergCatalog(lake, TestLake.LOCATION, IcebergTableKind.APPEND);
         appendUpTo(catalog.load(TestLake.ORIGIN), 2);
         appendUpTo(catalog.load(TestLake.ORIGIN), 4);
         lake.delete(METADATA + "v3.metadata.json");
@@ -251,7 +254,8 @@ class IcebergTableTest {
     void aCopiedTableAndAForeignOneAreLeftAlone() throws IOException {
         BaseTable table = (BaseTable) lake.load().iceberg();
         Map.copyOf(lake.files).forEach((url, bytes) -> lake.files.put(url.replace("orders", "copy"), bytes));
-        assertThatThrownBy(() -> new PathIcebergCatalog(lake, "file:///lake/copy").load(TestLake.ORIGIN))
+        assertThatThrownBy(() -> new PathIcebergCatalog(lake, "file:///lake/copy", IcebergTableKind.APPEND)
+                        .load(TestLake.ORIGIN))
                 .hasMessageContaining("cannot be moved");
 
         table.newAppend()

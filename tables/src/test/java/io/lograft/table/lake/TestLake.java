@@ -1,5 +1,6 @@
 package io.lograft.table.lake;
 
+import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.IcebergCommittedOffsets;
 import io.lograft.table.commit.TableCommitOffsets;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,27 +28,29 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.data.parquet.GenericParquetReaders;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.parquet.Parquet;
 
 /** A store in memory with one table, and a reader for it. */
 public class TestLake implements TableFileStore {
     static final String LOCATION = "file:///lake/orders";
-    static final TableSourceTopicId ORIGIN = new TableSourceTopicId("cluster", "topic");
+    public static final TableSourceTopicId ORIGIN = new TableSourceTopicId("cluster", "topic");
 
     /** Long before the real time, which Iceberg gives its snapshots. */
     public static final Instant NOW = Instant.parse("2020-01-10T12:00:00Z");
 
     final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
 
+    /** The kind of a new table. */
+    public IcebergTableKind kind = IcebergTableKind.APPEND;
+
     /** Writing or deleting these files fails. */
-    Predicate<String> isReadOnly = url -> false;
+    public Predicate<String> isReadOnly = url -> false;
 
     /** As a worker that has just started. */
     public IcebergTable load() throws IOException {
-        return new PathIcebergCatalog(this, LOCATION).load(ORIGIN);
+        return new PathIcebergCatalog(this, LOCATION, kind).load(ORIGIN);
     }
 
     /** As another engine sees it. */
@@ -92,7 +96,7 @@ public class TestLake implements TableFileStore {
                 from, new IcebergCommittedOffsets(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0), List.of());
     }
 
-    List<DataFile> dataFiles() throws IOException {
+    public List<DataFile> dataFiles() throws IOException {
         List<DataFile> found = new ArrayList<>();
         try (CloseableIterable<FileScanTask> tasks = load().iceberg().newScan().planFiles()) {
             tasks.forEach(task -> found.add(task.file()));
@@ -102,15 +106,9 @@ public class TestLake implements TableFileStore {
 
     /** In the order of their offsets. */
     public List<Record> rows() throws IOException {
-        Table table = load().iceberg();
         List<Record> rows = new ArrayList<>();
-        for (DataFile file : dataFiles()) {
-            try (CloseableIterable<Record> stored = Parquet.read(table.io().newInputFile(file.location()))
-                    .project(table.schema())
-                    .createReaderFunc(type -> GenericParquetReaders.buildReader(table.schema(), type))
-                    .build()) {
-                stored.forEach(rows::add);
-            }
+        try (CloseableIterable<Record> stored = IcebergGenerics.read(table()).build()) {
+            stored.forEach(rows::add);
         }
         rows.sort(Comparator.comparing(row -> (Long) row.getField(IcebergMetadataColumns.OFFSET)));
         return rows;
@@ -125,6 +123,12 @@ public class TestLake implements TableFileStore {
     @Override
     public Optional<byte[]> read(String url) throws IOException {
         return Optional.ofNullable(files.get(keyOf(url)));
+    }
+
+    @Override
+    public Optional<byte[]> read(String url, long position, int sizeBytes) throws IOException {
+        return read(url)
+                .map(all -> Arrays.copyOfRange(all, (int) position, Math.min(all.length, (int) position + sizeBytes)));
     }
 
     @Override

@@ -1,0 +1,140 @@
+package io.lograft.table;
+
+import io.lograft.record.RecordHeader;
+import io.lograft.table.IcebergCommitRecordBuffer.Entry;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.ChangeOrder;
+import io.lograft.table.decode.DecodingOutcome;
+import io.lograft.table.decode.TableRecordDecoder;
+import io.lograft.table.upsert.DebeziumEnvelope;
+import io.lograft.table.upsert.HeaderKeyParser;
+import io.lograft.table.upsert.InvalidRecordException;
+import io.lograft.table.upsert.RowChange;
+import io.lograft.table.upsert.RowKey;
+import io.lograft.table.upsert.UnavailableValue;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.types.Types;
+
+/** Decodes the records of one round into the changes that they make to a table with one row for each key. */
+final class RowChangeReader {
+    /** What a value says. The row is null unless the kind is an upsert. */
+    private record Meaning(RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row) {}
+
+    private final TableRecordDecoder decoder;
+    private final IcebergRowBuilder rows;
+    private Optional<String> keyForm;
+
+    /** The form is that of the table's keys. The first key of a new table sets it. */
+    RowChangeReader(TableRecordDecoder decoder, IcebergRowBuilder rows, Optional<String> keyForm) {
+        this.decoder = decoder;
+        this.rows = rows;
+        this.keyForm = keyForm;
+    }
+
+    Optional<String> keyForm() {
+        return keyForm;
+    }
+
+    /**
+     * Returns the record's change, and adds the columns that the table lacks for its row.
+     *
+     * @throws InvalidRecordException if the record has no usable key or value
+     */
+    RowChange changeOf(int index, Entry record) throws IOException {
+        Meaning meaning = meaningOf(record);
+        ChangeOrder order = new ChangeOrder(record.partition(), meaning.timeUs());
+        if (meaning.kind() == RowChange.Kind.TRUNCATE) {
+            return RowChange.of(index, meaning.kind(), order, null);
+        }
+        ByteBuffer key = keyOf(record);
+        List<Integer> leftOut = meaning.row() == null ? List.of() : leftOutOf(rows.rowOf(record, meaning.row()));
+        ByteBuffer formerKey = leftOut.isEmpty() ? key : formerKeyOf(record).orElse(key);
+        return new RowChange(index, meaning.kind(), order, key, formerKey, leftOut);
+    }
+
+    /** Returns the row of an upsert. It still has placeholders for the values that the record leaves out. */
+    GenericRecord rowOf(Entry record, RowChange change) throws IOException {
+        GenericRecord row = rows.rowOf(record, meaningOf(record).row());
+        row.setField(IcebergMetadataColumns.ROW_KEY, change.key());
+        row.setField(IcebergMetadataColumns.CHANGE_TIME, change.order().timeUs());
+        return row;
+    }
+
+    private Meaning meaningOf(Entry record) throws IOException {
+        long timeUs = record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
+        if (record.value() == null) {
+            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null);
+        }
+        DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
+        Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
+        if (envelope.isEmpty()) {
+            return new Meaning(RowChange.Kind.UPSERT, timeUs, value);
+        }
+        RowChange.Kind kind = envelope.get().kind();
+        return new Meaning(
+                kind,
+                envelope.get().timeUs().orElse(timeUs),
+                kind == RowChange.Kind.UPSERT
+                        ? new DecodingOutcome.Decoded(
+                                value.schemaId(), envelope.get().after())
+                        : null);
+    }
+
+    private static DecodingOutcome.Decoded decoded(String part, DecodingOutcome outcome) throws InvalidRecordException {
+        return switch (outcome) {
+            case DecodingOutcome.Decoded decoded -> decoded;
+            case DecodingOutcome.Undecodable bad ->
+                throw new InvalidRecordException(
+                        "its " + part + " cannot be decoded: " + IcebergRowBuilder.textOf(bad));
+        };
+    }
+
+    private ByteBuffer keyOf(Entry record) throws IOException {
+        if (record.key() == null) {
+            throw new InvalidRecordException(
+                    "it has no key; a table from Debezium needs a primary key, or message.key.columns");
+        }
+        Optional<DecodingOutcome> outcome = decoder.decodeKey(record.key(), record.headers());
+        RowKey key = outcome.isEmpty()
+                ? RowKey.ofBytes(record.key())
+                : RowKey.of(decoded("key", outcome.get()).row());
+        keyForm = keyForm.or(() -> Optional.of(key.form()));
+        if (!keyForm.get().equals(key.form())) {
+            throw new InvalidRecordException("its key is " + key.form() + ", but the earlier keys are " + keyForm.get()
+                    + "; if the primary key has changed, write a new table from a new topic");
+        }
+        return key.bytes();
+    }
+
+    private static List<Integer> leftOutOf(GenericRecord row) {
+        return IntStream.range(0, row.size())
+                .filter(at -> UnavailableValue.is(row.get(at)))
+                .mapToObj(row.struct().fields()::get)
+                .filter(column -> IcebergMetadataColumns.isOfSource(column.name()))
+                .map(Types.NestedField::fieldId)
+                .toList();
+    }
+
+    /** Returns empty unless a header names the key that the row had before, in a form that can be read. */
+    private Optional<ByteBuffer> formerKeyOf(Entry record) throws IOException {
+        Optional<byte[]> header = record.headers().stream()
+                .filter(each -> each.key().equals(DebeziumEnvelope.FORMER_KEY_HEADER) && each.value() != null)
+                .map(RecordHeader::value)
+                .findFirst();
+        if (header.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!(decoder.decodeKey(record.key(), record.headers()).orElse(null) instanceof DecodingOutcome.Decoded key)) {
+            return Optional.of(RowKey.ofBytes(header.get()).bytes());
+        }
+        if (decoder.decodeKey(header.get(), List.of()).orElse(null) instanceof DecodingOutcome.Decoded former) {
+            return Optional.of(RowKey.of(former.row()).bytes());
+        }
+        return HeaderKeyParser.parse(header.get(), key.row().shape()).map(RowKey::bytes);
+    }
+}

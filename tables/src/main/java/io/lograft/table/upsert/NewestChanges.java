@@ -1,0 +1,264 @@
+package io.lograft.table.upsert;
+
+import io.lograft.table.commit.ChangeOrder;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.iceberg.types.Comparators;
+
+/**
+ * Finds the newest change of each key among the changes of a round and the rows of a table. Which one that is does not
+ * depend on how the records were divided into rounds, or on which partition was read first.
+ *
+ * <p>A change that leaves out a value takes it from the row before it. That row can be in another partition, where
+ * later changes to it may still be unread. The value then counts as unknown, so that it is never an outdated one.
+ *
+ * <p>Create it with the round's changes. Then show it what the table has, with {@link #replaces} and {@link
+ * #noteDeletedKey}. Then ask for the {@link #rows} and the {@link #deletions} to write.
+ */
+public final class NewestChanges {
+    /**
+     * A row to write, and where the values are that its change leaves out.
+     *
+     * @param holders the earlier changes of the round that have such values, by column id
+     * @param storedKeys the other values are in the first stored row that has one of these keys
+     * @param first the change of the round that follows that stored row
+     */
+    public record Row(RowChange change, Map<Integer, RowChange> holders, List<ByteBuffer> storedKeys, RowChange first) {
+        /** Returns the ids of the columns that come from a stored row. */
+        public List<Integer> storedColumns() {
+            return change.leftOut().stream()
+                    .filter(column -> !holders.containsKey(column))
+                    .toList();
+        }
+    }
+
+    /** What is known about one key. */
+    private static final class KeyState {
+        /** The newest change of the round. Null if only the key's stored row is of interest. */
+        RowChange change;
+
+        /** The newest row of the round. It outlasts a deletion, because the row may continue under another key. */
+        Row row;
+
+        /** Null unless the table has a row. */
+        StoredRow stored;
+
+        boolean hasNewerDeletion;
+
+        boolean isNewest() {
+            return change != null
+                    && (stored == null ? !hasNewerDeletion : change.order().replaces(stored.order()));
+        }
+    }
+
+    private final Map<ByteBuffer, KeyState> states = new HashMap<>();
+    private final NavigableSet<ByteBuffer> sortedKeys = new TreeSet<>(Comparators.unsignedBytes());
+
+    /** The round's newest truncation in each partition. */
+    private final Map<Integer, ChangeOrder> truncations = new HashMap<>();
+
+    /** All partitions have been read up to this time. */
+    private final long completeUpToUs;
+
+    private Optional<ChangeOrder> newestTruncation;
+
+    /**
+     * Applies the changes to each other.
+     *
+     * @param changes in the order of reading
+     * @param unfinished the partitions that may have had more records when the round began
+     * @param truncation the newest one of earlier rounds
+     */
+    public NewestChanges(List<RowChange> changes, Set<Integer> unfinished, Optional<ChangeOrder> truncation) {
+        Map<Integer, Long> reachedUs = new HashMap<>();
+        changes.forEach(change ->
+                reachedUs.merge(change.order().partition(), change.order().timeUs(), Math::max));
+        completeUpToUs = unfinished.stream()
+                .mapToLong(partition -> reachedUs.getOrDefault(partition, ChangeOrder.NO_TIME))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        newestTruncation = truncation;
+        for (RowChange change : inOrderOfTime(changes)) {
+            if (newestTruncation.map(change.order()::replaces).orElse(true)) {
+                apply(change);
+            }
+        }
+        List.copyOf(states.values()).stream()
+                .filter(state -> state.row != null)
+                .flatMap(state -> state.row.storedKeys().stream())
+                .forEach(key -> states.computeIfAbsent(key, first -> new KeyState()));
+        sortedKeys.addAll(states.keySet());
+    }
+
+    /** Merges the partitions by time, and keeps the order within each. */
+    private static List<RowChange> inOrderOfTime(List<RowChange> changes) {
+        Map<Integer, Deque<RowChange>> byPartition = new HashMap<>();
+        for (RowChange change : changes) {
+            Deque<RowChange> earlier =
+                    byPartition.computeIfAbsent(change.order().partition(), first -> new ArrayDeque<>());
+            if (!repeatsDeletion(change, earlier.peekLast())) {
+                earlier.add(change);
+            }
+        }
+        PriorityQueue<Deque<RowChange>> partitions = new PriorityQueue<>(Comparator.comparingLong(
+                        (Deque<RowChange> rest) -> rest.getFirst().order().timeUs())
+                .thenComparingInt(rest -> rest.getFirst().index()));
+        partitions.addAll(byPartition.values());
+        List<RowChange> merged = new ArrayList<>(changes.size());
+        for (Deque<RowChange> next = partitions.poll(); next != null; next = partitions.poll()) {
+            merged.add(next.removeFirst());
+            if (!next.isEmpty()) {
+                partitions.add(next);
+            }
+        }
+        return merged;
+    }
+
+    /** Debezium's tombstone has the time of sending, which may be later than the capture of the changes after it. */
+    private static boolean repeatsDeletion(RowChange change, RowChange previous) {
+        return change.kind() == RowChange.Kind.TOMBSTONE
+                && previous != null
+                && previous.kind() == RowChange.Kind.DELETE
+                && previous.key().equals(change.key());
+    }
+
+    private void apply(RowChange change) {
+        if (change.kind() == RowChange.Kind.TRUNCATE) {
+            states.values().removeIf(state -> change.order().replaces(state.change.order()));
+            truncations.put(change.order().partition(), change.order());
+            newestTruncation = Optional.of(change.order());
+            return;
+        }
+        KeyState state = states.get(change.key());
+        if (state == null || change.order().replaces(state.change.order())) {
+            KeyState next = new KeyState();
+            next.change = change;
+            next.row = change.kind() == RowChange.Kind.UPSERT ? rowOf(change, state) : state == null ? null : state.row;
+            states.put(change.key(), next);
+        }
+    }
+
+    /**
+     * A row that gets another key takes its values from the former key. If the new key has a row already, Debezium has
+     * repeated the change after a restart, and that row has the values.
+     */
+    private Row rowOf(RowChange change, KeyState own) {
+        boolean hasRow = own != null && own.change.kind() == RowChange.Kind.UPSERT;
+        KeyState source = hasRow ? own : states.get(change.formerKey());
+        if (change.leftOut().isEmpty()
+                || source == null
+                || source.row == null
+                || !followsDirectly(change, source.row.change().order())) {
+            List<ByteBuffer> keys =
+                    own == null ? List.of(change.key(), change.formerKey()) : List.of(change.formerKey());
+            return new Row(change, Map.of(), keys, change);
+        }
+        RowChange previous = source.row.change();
+        Map<Integer, RowChange> holders = new HashMap<>(source.row.holders());
+        holders.keySet().retainAll(change.leftOut());
+        change.leftOut().stream()
+                .filter(column -> !previous.leftOut().contains(column))
+                .forEach(column -> holders.put(column, previous));
+        return new Row(change, holders, source.row.storedKeys(), source.row.first());
+    }
+
+    /** Returns true if the row is older than the change, and no unread record can lie between them. */
+    private boolean followsDirectly(RowChange change, ChangeOrder row) {
+        boolean staysInPlace =
+                change.order().partition() == row.partition() && change.key().equals(change.formerKey());
+        return staysInPlace || (change.order().replaces(row) && change.order().timeUs() <= completeUpToUs);
+    }
+
+    /** Returns true if any stored row may be deleted, whatever its key is. */
+    public boolean truncates() {
+        return !truncations.isEmpty();
+    }
+
+    public Optional<ChangeOrder> newestTruncation() {
+        return newestTruncation;
+    }
+
+    /** Returns the keys whose stored rows matter, in the order of their bytes without a sign. */
+    public NavigableSet<ByteBuffer> keys() {
+        return Collections.unmodifiableNavigableSet(sortedKeys);
+    }
+
+    /** Returns true if a stored row with this key matters. The key may be null. */
+    public boolean concerns(ByteBuffer key) {
+        return truncates() || states.containsKey(key);
+    }
+
+    /** Notes a row of the table, and returns true if it must be deleted. The key is not kept. */
+    public boolean replaces(ByteBuffer key, StoredRow row) {
+        for (ChangeOrder truncation : truncations.values()) {
+            if (truncation.replaces(row.order())) {
+                return true;
+            }
+        }
+        KeyState state = states.get(key);
+        if (state == null) {
+            return false;
+        }
+        state.stored = row;
+        return state.isNewest();
+    }
+
+    /** Notes that an earlier round has deleted the key. The key is not kept. */
+    public void noteDeletedKey(ByteBuffer key, ChangeOrder deletion) {
+        KeyState state = states.get(key);
+        if (state != null && state.change != null && !state.change.order().replaces(deletion)) {
+            state.hasNewerDeletion = true;
+        }
+    }
+
+    /** Returns the rows to write, in the order of their keys. */
+    public List<Row> rows() {
+        return newest().filter(state -> state.change.kind() == RowChange.Kind.UPSERT)
+                .map(NewestChanges::withoutOutdatedHolders)
+                .toList();
+    }
+
+    /** If a key has moved, the stored row can be newer than some of the round's changes. */
+    private static Row withoutOutdatedHolders(KeyState state) {
+        if (state.stored == null || state.row.holders().isEmpty()) {
+            return state.row;
+        }
+        Map<Integer, RowChange> holders = new HashMap<>(state.row.holders());
+        holders.values()
+                .removeIf(holder -> holder.key().equals(state.change.key())
+                        && !holder.order().replaces(state.stored.order()));
+        return new Row(state.change, holders, state.row.storedKeys(), state.row.first());
+    }
+
+    /** Returns the stored row that has the {@link Row#storedColumns}, if the table has it. */
+    public Optional<StoredRow> storedRowFor(Row row) {
+        return row.storedKeys().stream()
+                .flatMap(key -> Stream.ofNullable(states.get(key).stored))
+                .findFirst()
+                .filter(stored -> followsDirectly(row.first(), stored.order()));
+    }
+
+    /** Returns the changes that leave their keys without a row, in the order of their keys. */
+    public List<RowChange> deletions() {
+        return newest().map(state -> state.change)
+                .filter(change -> change.kind() != RowChange.Kind.UPSERT)
+                .toList();
+    }
+
+    private Stream<KeyState> newest() {
+        return sortedKeys.stream().map(states::get).filter(KeyState::isNewest);
+    }
+}

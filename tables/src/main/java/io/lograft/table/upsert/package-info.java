@@ -1,0 +1,8 @@
+/**
+ * The rules of {@code table run --upsert}, by which each key has the row of its newest record. The package is pure.
+ *
+ * <p>{@link io.lograft.table.upsert.RowKey} says which records have the same key, and
+ * {@link io.lograft.table.upsert.DebeziumEnvelope} what a change in a database means.
+ * {@link io.lograft.table.upsert.NewestChanges} decides which stored rows a round deletes, and which rows it writes.
+ */
+package io.lograft.table.upsert;

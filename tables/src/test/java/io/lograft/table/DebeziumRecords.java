@@ -1,0 +1,60 @@
+package io.lograft.table;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lograft.record.RecordHeader;
+import java.util.List;
+
+/** Makes keys and values as Debezium sends them through Kafka Connect's JsonConverter. Write ' for " in all texts. */
+final class DebeziumRecords {
+    static final String LEFT_OUT = "__debezium_unavailable_value";
+
+    /** The source table has the columns id, name and body. */
+    static final String COLUMNS = field("id", "int64") + "," + field("name", "string") + "," + field("body", "string");
+
+    private DebeziumRecords() {}
+
+    static String field(String name, String type) {
+        return "{'field':'" + name + "','optional':true,'type':'" + type + "'}";
+    }
+
+    static byte[] key(String idType, long id) {
+        return connectJson(field("id", idType), "{'id':" + id + "}");
+    }
+
+    static String row(long id, String name, String body) {
+        return "{'id':" + id + ",'name':'" + name + "','body':'" + body + "'}";
+    }
+
+    /** The row after the change is JSON, and may be null. */
+    static byte[] change(String columns, String operation, String after, long timeUs) {
+        return connectJson(
+                String.join(
+                        ",",
+                        struct("before", columns),
+                        struct("after", columns),
+                        struct("source", field("table", "string")),
+                        field("op", "string"),
+                        field("ts_ms", "int64"),
+                        field("ts_us", "int64")),
+                "{'after':" + after + ",'op':'" + operation + "','ts_ms':" + timeUs / 1_000 + ",'ts_us':" + timeUs
+                        + "}");
+    }
+
+    static List<RecordHeader> formerKey(long id) {
+        return List.of(new RecordHeader("__debezium.oldkey", bytes("{'id':" + id + "}")));
+    }
+
+    private static String struct(String name, String fields) {
+        return "{'field':'" + name + "','optional':true,'type':'struct','fields':[" + fields + "]}";
+    }
+
+    static byte[] connectJson(String fields, String payload) {
+        return bytes(
+                "{'schema':{'type':'struct','optional':false,'fields':[" + fields + "]},'payload':" + payload + "}");
+    }
+
+    static byte[] bytes(String text) {
+        return text.replace('\'', '"').getBytes(UTF_8);
+    }
+}

@@ -1,0 +1,294 @@
+package io.lograft.table;
+
+import static io.lograft.table.DebeziumRecords.COLUMNS;
+import static io.lograft.table.DebeziumRecords.LEFT_OUT;
+import static io.lograft.table.DebeziumRecords.bytes;
+import static io.lograft.table.DebeziumRecords.field;
+import static io.lograft.table.DebeziumRecords.row;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.table.lake.IcebergTableLayout;
+import io.lograft.table.lake.TestLake;
+import io.lograft.table.upsert.InvalidRecordException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.iceberg.FileContent;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UpsertTableTest {
+    private final Set<String> readFiles = ConcurrentHashMap.newKeySet();
+    private final TestLake lake = new TestLake() {
+        @Override
+        public Optional<byte[]> read(String url) throws IOException {
+            readFiles.add(url);
+            return super.read(url);
+        }
+    };
+    private final UpsertRig rig = new UpsertRig(lake, 2);
+    private long timeMs;
+
+    private void produce(int partition, byte[] key, byte[] value) {
+        rig.produce(partition, ++timeMs, key, value, List.of());
+    }
+
+    private void change(int partition, String operation, long id, String after) {
+        produce(
+                partition,
+                DebeziumRecords.key("int32", id),
+                DebeziumRecords.change(COLUMNS, operation, after, (timeMs + 1) * 1_000));
+    }
+
+    @Test
+    void aKeyHasItsNewestValueUntilATombstone() throws IOException {
+        produce(0, bytes("ada"), bytes("[1]"));
+        produce(1, bytes("bob"), bytes("[2]"));
+        produce(0, bytes("ada"), bytes("[3]"));
+        assertThat(rig.rows()).containsExactly("value=[2]", "value=[3]");
+
+        produce(1, bytes("bob"), null);
+        produce(0, bytes(""), bytes("[4]"));
+        assertThat(rig.rows()).containsExactly("value=[3]", "value=[4]");
+        assertThat(rig.files())
+                .flatMap(FileScanTask::deletes)
+                .isNotEmpty()
+                .allMatch(file -> file.content() == FileContent.POSITION_DELETES);
+    }
+
+    @Test
+    void debeziumsChangesGiveTheSourcesColumnsFirst() throws IOException {
+        change(0, "r", 1, row(1, "ada", "x"));
+        rig.commit();
+        produce(
+                0,
+                DebeziumRecords.key("int32", 2),
+                DebeziumRecords.change(COLUMNS + "," + field("level", "int32"), "c", "{'id':2,'level':3}", 9_000));
+
+        assertThat(rig.rows()).containsExactly("id=1 name=ada body=x", "id=2 level=3");
+        assertThat(lake.table().schema().columns())
+                .map(Types.NestedField::name)
+                .startsWith("id", "name", "body", "level", "_partition_id");
+    }
+
+    @Test
+    void aKeyInAvroKeepsItsRowWhenItsSchemaChanges() throws Exception {
+        rig.setup.hasKeySubject = true;
+        byte[] narrow = rig.setup
+                .avroFields("{'name':'a','type':'int'},{'name':'b','type':'string'}")
+                .encoded("{'a':1,'b':'x'}");
+        byte[] wide = rig.setup
+                .avroFields("{'name':'b','type':'string'},{'name':'a','type':'long'}")
+                .encoded("{'a':1,'b':'x'}");
+        rig.setup.avroFields("{'name':'n','type':'int'}");
+        produce(0, narrow, rig.setup.encoded("{'n':1}"));
+        rig.commit();
+        produce(1, wide, rig.setup.encoded("{'n':2}"));
+
+        assertThat(rig.rows()).containsExactly("n=2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'type':'string'                                    | 'long'  | '__debezium_unavailable_value'               | long
+            'type':'bytes'                                     | 'AQI='  | 'X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=='   | 0102
+            'type':'array','items':{'type':'string'}           | ['a']   | ['__debezium_unavailable_value']             | [a]
+            'type':'array','items':{'type':'int32'}            | [7]     | [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101] | [7]
+            'type':'map','keys':{'type':'string'},'values':{'type':'string'} | {'a':'b'} | {'__debezium_unavailable_value':'__debezium_unavailable_value'} | {a:b}
+            """)
+    void aValueThatAnUpdateLeavesOutKeepsItsContent(String type, String value, String placeholder, String shown)
+            throws IOException {
+        String columns = field("n", "int32") + ",{'field':'large','optional':true," + type + "}";
+        byte[] key = DebeziumRecords.key("int32", 1);
+        produce(0, key, DebeziumRecords.change(columns, "c", "{'n':1,'large':" + value + "}", 1));
+        rig.commit();
+        produce(0, key, DebeziumRecords.change(columns, "u", "{'n':2,'large':" + placeholder + "}", 2));
+
+        assertThat(rig.rows()).containsExactly("n=2 large=" + shown);
+    }
+
+    @Test
+    void aValueThatWasNeverSentIsAnErrorUntilItIs() throws IOException {
+        change(0, "u", 1, row(1, "ada", LEFT_OUT));
+        assertThat(rig.rows())
+                .containsExactly(
+                        "id=1 name=ada _error=the update leaves out the field 'body', whose value the table lacks");
+
+        change(0, "u", 1, row(1, "ada", "new"));
+        assertThat(rig.rows()).containsExactly("id=1 name=ada body=new");
+        assertThat(lake.load().position().errorRows()).isZero();
+    }
+
+    @Test
+    void anUpdateOfThePrimaryKeyKeepsItsValuesIfDebeziumRepeatsIt() throws IOException {
+        change(0, "c", 1, row(1, "ada", "long"));
+        rig.commit();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            change(0, "d", 1, null);
+            rig.produce(
+                    1,
+                    ++timeMs,
+                    DebeziumRecords.key("int32", 2),
+                    DebeziumRecords.change(COLUMNS, "c", row(2, "ada", LEFT_OUT), timeMs * 1_000),
+                    DebeziumRecords.formerKey(1));
+
+            assertThat(rig.rows()).containsExactly("id=2 name=ada body=long");
+        }
+    }
+
+    @Test
+    void aDeletedKeyStaysDeletedWhileItsOlderRecordsAreUnread() throws Exception {
+        change(0, "c", 1, row(1, "ada", "x"));
+        change(1, "d", 1, null);
+        rig.commitOnly(partition -> partition == 1);
+        rig.commitOnly(partition -> partition == 1);
+        rig.maintain();
+
+        assertThat(rig.rows()).isEmpty();
+        rig.commit();
+        rig.maintain();
+        assertThat(rig.files()).as("after the table has caught up").isEmpty();
+    }
+
+    @Test
+    void aTruncationDeletesTheOlderRowsOfAllPartitions() throws IOException {
+        change(0, "c", 1, row(1, "stored", "x"));
+        rig.commit();
+        change(1, "c", 2, row(2, "unread", "x"));
+        produce(0, null, DebeziumRecords.change(COLUMNS, "t", null, (timeMs + 1) * 1_000));
+        change(1, "c", 3, row(3, "later", "x"));
+        rig.commitOnly(partition -> partition == 0);
+
+        assertThat(rig.files()).isEmpty();
+        assertThat(rig.rows()).containsExactly("id=3 name=later body=x");
+    }
+
+    static Stream<Arguments> invalidRecords() {
+        byte[] insert = DebeziumRecords.change(COLUMNS, "c", row(2, "bob", "x"), 1);
+        byte[] key = DebeziumRecords.key("int32", 2);
+        return Stream.of(
+                Arguments.of(null, insert, "it has no key"),
+                Arguments.of(null, null, "it has no key"),
+                Arguments.of(
+                        bytes("2"), insert, "its key is bytes without a schema, but the earlier keys are (id number)"),
+                Arguments.of(
+                        DebeziumRecords.connectJson(field("id", "string"), "{'id':'2'}"),
+                        insert,
+                        "its key is (id text)"),
+                Arguments.of(
+                        DebeziumRecords.connectJson(field("id", "int32"), "{'id':'2'}"),
+                        insert,
+                        "its key does not fit its schema"),
+                Arguments.of(
+                        key,
+                        new byte[] {0, 0, 0, 0, 9, 1},
+                        "its value cannot be decoded: the registry has no schema 9"),
+                Arguments.of(key, DebeziumRecords.change(COLUMNS, "u", null, 1), "Debezium's change has no row"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("invalidRecords")
+    void anInvalidRecordStopsTheTableUntilItIsSkipped(byte[] key, byte[] value, String cause) throws IOException {
+        change(0, "c", 1, row(1, "ada", "x"));
+        rig.commit();
+        produce(0, key, value);
+        change(0, "u", 1, row(1, "ada", "y"));
+
+        assertThatThrownBy(rig::commit)
+                .isInstanceOf(InvalidRecordException.class)
+                .hasMessageContainingAll("offset 1 of partition 0: " + cause, "--skip-invalid");
+        assertThat(rig.storedRows()).containsExactly("id=1 name=ada body=x");
+        rig.setup.skipsInvalid = true;
+        assertThat(rig.rows()).containsExactly("id=1 name=ada body=y");
+        assertThat(lake.table().properties().get("lograft.notes"))
+                .contains("skipped offset 1 of partition 0: " + cause);
+    }
+
+    @Test
+    void aCommitReadsOnlyTheFilesThatCanHaveItsKeys() throws IOException {
+        for (long id = -3; id < 3; id++) {
+            change(0, "c", 100 * id, row(id, "first", "x"));
+            change(0, "c", 100 * id + 99, row(id, "last", "x"));
+            rig.commit();
+        }
+        change(0, "u", -300, row(-3, "changed", "x"));
+        change(0, "u", 299, row(2, "changed", "x"));
+        readFiles.clear();
+        rig.commit();
+
+        assertThat(readFiles).filteredOn(url -> url.endsWith(".parquet")).hasSize(2);
+        assertThat(lake.load().rowCount()).isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2", "3"})
+    void theUpkeepRewritesAFileOnceATenthOfItsRowsAreDeleted(String formatVersion) throws Exception {
+        rig.setup.layout = new IcebergTableLayout(Optional.empty(), Map.of("format-version", formatVersion));
+        LongStream.range(0, 20).forEach(id -> change(0, "c", id, row(id, "ada", "x")));
+        rig.commit();
+        for (int deleted = 1; deleted <= 2; deleted++) {
+            change(0, "d", deleted, null);
+            rig.commit();
+            rig.commit();
+            rig.maintain();
+
+            assertThat(rig.storedRows()).hasSize(20 - deleted);
+            assertThat(rig.files()).singleElement().matches(file -> file.file().recordCount() > 0);
+            assertThat(lake.table().currentSnapshot().summary())
+                    .containsEntry("total-delete-files", deleted == 1 ? "1" : "0");
+        }
+    }
+
+    @Test
+    void aCommitIsRefusedIfAMergeHasMovedItsRows() throws Exception {
+        for (int id = 0; id < 4; id++) {
+            change(0, "c", id, row(id, "old", "x"));
+            change(0, "c", id + 10, row(id, "old", "x"));
+            rig.commit();
+        }
+        change(0, "u", 1, row(1, "new", "x"));
+        IcebergRoundWriter.Written frozen = rig.write(partition -> 1).orElseThrow();
+        rig.maintain();
+
+        assertThat(rig.commit(frozen)).isFalse();
+        assertThat(rig.rows()).hasSize(8).contains("id=1 name=new body=x");
+    }
+
+    @Test
+    void aTableOfItsOwnerGetsTheColumnsForUpserts() throws IOException {
+        lake.createAsOwner(
+                new Schema(Types.NestedField.optional(1, "name", Types.StringType.get())),
+                PartitionSpec.unpartitioned());
+        change(0, "c", 1, row(1, "ada", "x"));
+        rig.commit();
+        change(0, "u", 1, row(1, "bob", LEFT_OUT));
+
+        assertThat(rig.rows()).containsExactly("name=bob id=1 body=x");
+    }
+
+    @Test
+    void aFieldWithTheNameOfTheRowsKeyGetsAColumnOfItsOwn() throws IOException {
+        produce(0, bytes("a"), DebeziumRecords.connectJson(field("_row_key", "bytes"), "{'_row_key':'AQI='}"));
+        rig.commit();
+
+        Record row = lake.rows().getFirst();
+        assertThat(TableRig.text(row.getField("_row_key__binary"))).isEqualTo("0102");
+        assertThat(row.getField("_row_key")).isEqualTo(ByteBuffer.wrap(bytes("a")));
+    }
+}
