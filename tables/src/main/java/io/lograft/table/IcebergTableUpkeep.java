@@ -65,7 +65,7 @@ final class IcebergTableUpkeep {
         isRepairDue = job.decoding().decodesAgain();
         maintenanceDueNs = System.nanoTime()
                 + Math.min(
-                        FIRST_MAINTENANCE.toNanos(), job.maintenanceInterval().toNanos());
+                        FIRST_MAINTENANCE.toNanos(), setup.maintenanceInterval().toNanos());
     }
 
     /** Notes where a round begins, and the ends that the topic had at the given time or later. */
@@ -122,7 +122,7 @@ final class IcebergTableUpkeep {
     boolean maintainIfDue(IcebergTableCatalog catalog, TableSourceTopicId origin, long metadataBytes, boolean isAtEnd)
             throws InterruptedException {
         boolean isDue = System.nanoTime() - maintenanceDueNs >= 0 || (job.isUntilEnd() && isAtEnd);
-        if (!isDue || job.maintenanceInterval().isZero() || isStopping.getAsBoolean()) {
+        if (!isDue || setup.maintenanceInterval().isZero() || isStopping.getAsBoolean()) {
             return false;
         }
         Optional<TableMetadataBudget.Lease> lease = lease(Math.max(metadataBytes, MAINTENANCE_BYTES_MIN));
@@ -149,7 +149,7 @@ final class IcebergTableUpkeep {
             lease.get().release();
         }
         maintenanceDueNs =
-                System.nanoTime() + (isBehind ? 0 : job.maintenanceInterval().toNanos());
+                System.nanoTime() + (isBehind ? 0 : setup.maintenanceInterval().toNanos());
         return true;
     }
 

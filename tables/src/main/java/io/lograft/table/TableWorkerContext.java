@@ -13,6 +13,7 @@ import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicListing;
 import io.lograft.table.lake.CloudTableFileStore;
+import io.lograft.table.lake.IcebergCatalogConfig;
 import io.lograft.table.lake.IcebergRestCatalogClient;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.LocalTableFileStore;
@@ -22,9 +23,9 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -45,7 +46,7 @@ record TableWorkerContext(
         Lograft cluster,
         ParsedSchemaFetcher registry,
         TableFileStore store,
-        Map<String, String> catalogConfig,
+        IcebergCatalogConfig catalogConfig,
         TableWorkerMemoryBudget memory,
         TableWorkerStartPolicy start,
         Consumer<String> warnings)
@@ -55,9 +56,13 @@ record TableWorkerContext(
     static TableWorkerContext of(IcebergExportParameters job, CliContext context, Lograft cluster)
             throws IOException, InterruptedException {
         TableFileStore store = storeOf(job);
-        Map<String, String> catalogConfig = job.catalogConfig().isPresent()
-                ? catalogConfig(job.catalogConfig().get())
-                : Map.of();
+        IcebergCatalogConfig catalogConfig = IcebergCatalogConfig.of(
+                job.catalogConfig().isPresent()
+                        ? propertiesIn(job.catalogConfig().get())
+                        : Map.of(),
+                job.catalogCredentials(),
+                job.s3(),
+                job.azure());
         StartupRetry startup = new StartupRetry(context, job.startTimeout());
         List<String> topics = startup.call(() -> topicsOf(job, context, cluster));
         // A topic that only matches the pattern stops alone, because anyone may have created it.
@@ -112,21 +117,18 @@ record TableWorkerContext(
                 .withNames(new CloudStoreSettingNames("--to", optionPrefix));
     }
 
-    private static Map<String, String> catalogConfig(Path file) throws IOException {
+    private static Map<String, String> propertiesIn(Path file) throws IOException {
         Properties properties = new Properties();
         try (Reader text = Files.newBufferedReader(file)) {
             properties.load(text);
         }
-        String authType = Boolean.parseBoolean(properties.getProperty("rest.sigv4-enabled"))
-                ? "sigv4"
-                : properties.getProperty("rest.auth.type", "none").toLowerCase(Locale.ROOT);
-        if (!authType.matches("none|basic|oauth2")) {
-            throw new CliFailure(
-                    "INVALID_CONFIG",
-                    file + " asks for " + authType + ", but a worker signs in to a catalog only with basic or oauth2");
-        }
         return properties.stringPropertyNames().stream()
                 .collect(Collectors.toMap(name -> name, properties::getProperty));
+    }
+
+    /** Returns how often tables are maintained. Zero leaves that to the catalog. */
+    Duration maintenanceInterval() {
+        return catalogConfig.maintainsTables() ? Duration.ZERO : job.maintenanceInterval();
     }
 
     /** Returns another topic that the options name or match now, and to which they give the same table. */
@@ -143,7 +145,7 @@ record TableWorkerContext(
         job.requireOwnTables(List.of(topic));
         String table = job.tableOf(topic);
         return destination.catalog().isPresent()
-                ? new IcebergRestCatalogClient(store, destination, table, job.kind(), catalogConfig)
+                ? new IcebergRestCatalogClient(store, destination, table, job.kind(), catalogConfig.properties())
                 : new PathIcebergCatalog(store, destination.nameOf(table), job.kind());
     }
 

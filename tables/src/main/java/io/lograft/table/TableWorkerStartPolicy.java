@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 
 /**
@@ -67,9 +68,11 @@ final class TableWorkerStartPolicy {
         return hasStarted ? Optional.empty() : fatal;
     }
 
+    /** AWS answers a wrong signature with 403. */
     private static boolean isRefusedSignIn(Throwable failure) {
         return causesOf(failure)
                 .anyMatch(cause -> cause instanceof NotAuthorizedException
+                        || cause instanceof ForbiddenException
                         || (cause instanceof ObjectStoreException ofStore && ofStore.hasWrongCredentials()));
     }
 

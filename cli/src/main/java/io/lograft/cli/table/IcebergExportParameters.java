@@ -1,5 +1,6 @@
 package io.lograft.cli.table;
 
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.model.ReplacedNames;
@@ -28,6 +29,7 @@ public record IcebergExportParameters(
         Optional<List<TablePartitionField>> partitioning,
         Map<String, String> tableProperties,
         Optional<Path> catalogConfig,
+        Optional<String> catalogCredentials,
         StoreAccess s3,
         StoreAccess azure,
         String group,
@@ -78,7 +80,12 @@ public record IcebergExportParameters(
     }
 
     /** How the buckets of S3, or the containers of Azure, are reached. */
-    public record StoreAccess(Optional<String> endpoint, Optional<String> region, String credentials) {}
+    public record StoreAccess(Optional<String> endpoint, Optional<String> region, String credentials) {
+        /** Returns true if the catalog hands out the keys. */
+        public boolean isByCatalog() {
+            return credentials.equals(CloudStoreSettings.BY_CATALOG);
+        }
+    }
 
     /** Where a table continues in another cluster or topic than the one that it was written from. */
     public enum Adoption {

@@ -1,5 +1,6 @@
 package io.lograft.cli.table;
 
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import java.util.Map;
 import java.util.Objects;
@@ -23,8 +24,8 @@ final class IcebergStoreOptions {
     @Option(
             names = "--s3-credentials",
             paramLabel = "SOURCE",
-            description = "The only source of keys: environment, file:PATH, web-identity, container or instance."
-                    + " Default: environment.")
+            description = "The only source of keys: environment, file:PATH, web-identity, container, instance, or"
+                    + " catalog for those that the catalog hands out. Default: environment.")
     private String s3Credentials;
 
     @Option(
@@ -42,6 +43,10 @@ final class IcebergStoreOptions {
 
     /** Refuses the options of the other cloud. If they were ignored, the records would go to another address. */
     void requireFitting(IcebergTableDestination destination) {
+        if (destination.catalog().isEmpty()
+                && Stream.of(s3Credentials, azureCredentials).anyMatch(CloudStoreSettings.BY_CATALOG::equals)) {
+            throw new CliFailure(CliFailure.USAGE, "the keys can come from the catalog only with --catalog");
+        }
         if (destination.isInAzure() && (s3Endpoint != null || s3Credentials != null)) {
             throw new CliFailure(
                     CliFailure.USAGE, "--to is in Azure, so use --azure-endpoint and --azure-credentials, not --s3-…");

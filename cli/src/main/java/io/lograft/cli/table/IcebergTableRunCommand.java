@@ -102,8 +102,16 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Option(
             names = "--catalog-config",
             paramLabel = "FILE",
-            description = "Iceberg's properties for the catalog, such as warehouse, token or credential.")
+            description =
+                    "Iceberg's properties for the catalog, such as warehouse, token, credential or rest.auth.type=sigv4.")
     private Path catalogConfig;
+
+    @Option(
+            names = "--catalog-credentials",
+            paramLabel = "SOURCE",
+            description = "The only source of the keys for SigV4. Default: --s3-credentials, or environment if that is"
+                    + " catalog.")
+    private String catalogCredentials;
 
     @Option(names = "--until-end", description = "End when the tables have all records that are committed now.")
     private boolean isUntilEnd;
@@ -212,6 +220,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 Optional.ofNullable(partitioning).map(TablePartitionField::parseAll),
                 Map.copyOf(tableProperties),
                 Optional.ofNullable(catalogConfig),
+                Optional.ofNullable(catalogCredentials),
                 stores.s3(environment),
                 stores.azure(),
                 Objects.requireNonNullElseGet(group, () -> destination.defaultGroup(tableName)),

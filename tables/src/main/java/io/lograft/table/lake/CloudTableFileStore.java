@@ -33,21 +33,44 @@ public final class CloudTableFileStore implements TableFileStore {
     private final CloudStoreSettings s3;
     private final CloudStoreSettings azure;
 
-    /** The stores by the URL of their bucket or container, which a catalog may choose. */
-    private final Map<String, CloudObjectStore> buckets = new ConcurrentHashMap<>();
+    /** A catalog may choose the bucket, and with its keys also the endpoint. */
+    private record Bucket(String url, CloudStoreSettings settings) {}
+
+    private final Map<Bucket, S3Store> buckets;
+    private final Map<String, AzureBlobStore> containers;
+    private final VendedKeys vended;
 
     public CloudTableFileStore(CloudStoreSettings s3, CloudStoreSettings azure) {
         this.s3 = s3;
         this.azure = azure;
+        buckets = new ConcurrentHashMap<>();
+        containers = new ConcurrentHashMap<>();
+        vended = new VendedKeys();
+    }
+
+    private CloudTableFileStore(CloudTableFileStore shared, VendedKeys vended) {
+        s3 = shared.s3;
+        azure = shared.azure;
+        buckets = shared.buckets;
+        containers = shared.containers;
+        this.vended = vended;
+    }
+
+    @Override
+    public TableFileStore withKeysOf(VendedKeys table) {
+        return new CloudTableFileStore(this, table);
     }
 
     /** Returns why the settings cannot reach the files at this {@code s3://} or {@code abfss://} URL, if they cannot. */
     public Optional<String> faultWith(String url) {
         Optional<AbfsUrl> inAzure = AbfsUrl.parse(url);
         if (inAzure.isEmpty()) {
-            return s3.faultWith(url);
+            // The catalog may still name the region.
+            return s3.isByCatalog() && s3.endpoint().or(s3::region).isEmpty()
+                    ? Optional.empty()
+                    : s3.faultWithTableAt(url);
         }
-        return azure.faultWith(
+        return azure.faultWithTableAt(
                         inAzure.get().containerUrl() + "/" + inAzure.get().path())
                 .or(() -> faultWithDomain(inAzure.get()));
     }
@@ -127,9 +150,7 @@ public final class CloudTableFileStore implements TableFileStore {
     private <T> T call(String url, Call<T> call) throws IOException {
         Optional<AbfsUrl> inAzure = AbfsUrl.parse(url);
         if (inAzure.isPresent()) {
-            throwIfPresent(azure.faultWith(inAzure.get().containerUrl()).or(() -> faultWithDomain(inAzure.get())));
-            CloudObjectStore container = buckets.computeIfAbsent(
-                    inAzure.get().containerUrl(), first -> AzureBlobStore.openForTables(first, azure));
+            CloudObjectStore container = containerOf(url, inAzure.get());
             return withRetries(() -> call.on(container, inAzure.get().path()), Thread::sleep);
         }
         Matcher parts = S3_URL.matcher(url);
@@ -137,10 +158,26 @@ public final class CloudTableFileStore implements TableFileStore {
             throw new IOException(
                     "the table has the file " + url + ", which is in no bucket; name its directory with --to");
         }
-        String bucketUrl = CloudStoreSettings.S3_SCHEME + parts.group(1);
-        throwIfPresent(s3.faultWith(bucketUrl));
-        CloudObjectStore bucket = buckets.computeIfAbsent(bucketUrl, first -> S3Store.open(first, s3));
+        CloudObjectStore bucket = bucketOf(url, CloudStoreSettings.S3_SCHEME + parts.group(1));
         return withRetries(() -> call.on(bucket, parts.group(2)), Thread::sleep);
+    }
+
+    private CloudObjectStore containerOf(String url, AbfsUrl parts) throws IOException {
+        throwIfPresent(azure.faultWithTableAt(parts.containerUrl()).or(() -> faultWithDomain(parts)));
+        AzureBlobStore container =
+                containers.computeIfAbsent(parts.containerUrl(), first -> AzureBlobStore.openForTables(first, azure));
+        return azure.isByCatalog()
+                ? vended.sasTokenFor(url, parts).map(container::withSasToken).orElse(container)
+                : container;
+    }
+
+    /** The catalog's endpoint gets only the catalog's keys, and never the operator's. */
+    private CloudObjectStore bucketOf(String url, String bucketUrl) throws IOException {
+        CloudStoreSettings settings = s3.isByCatalog() ? vended.completed(s3, url) : s3;
+        throwIfPresent(settings.faultWithTableAt(bucketUrl));
+        S3Store bucket =
+                buckets.computeIfAbsent(new Bucket(bucketUrl, settings), first -> S3Store.open(bucketUrl, settings));
+        return s3.isByCatalog() ? vended.inS3(url).map(bucket::withKeys).orElse(bucket) : bucket;
     }
 
     private static void throwIfPresent(Optional<String> fault) throws IOException {
@@ -183,5 +220,6 @@ public final class CloudTableFileStore implements TableFileStore {
     @Override
     public void close() {
         buckets.values().forEach(CloudObjectStore::close);
+        containers.values().forEach(CloudObjectStore::close);
     }
 }

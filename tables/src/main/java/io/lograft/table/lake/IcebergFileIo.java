@@ -2,6 +2,7 @@ package io.lograft.table.lake;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -13,7 +14,9 @@ import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
+import org.apache.iceberg.io.StorageCredential;
 import org.apache.iceberg.io.SupportsBulkOperations;
+import org.apache.iceberg.io.SupportsStorageCredentials;
 
 /**
  * Iceberg's {@code FileIO} on top of a {@link TableFileStore}. Files are written whole, so writing a table needs no
@@ -22,14 +25,31 @@ import org.apache.iceberg.io.SupportsBulkOperations;
  * <p>Iceberg deletes the manifests of a commit that it believes was rejected. But a retry after a lost response is
  * rejected too, although the commit succeeded. So deletions are deferred until {@link #deleteRequested}.
  */
-final class IcebergFileIo implements SupportsBulkOperations {
+final class IcebergFileIo implements SupportsBulkOperations, SupportsStorageCredentials {
     private static final long serialVersionUID = 1;
 
     private final TableFileStore store;
+    private final VendedKeys keys = new VendedKeys();
     private final Queue<String> requested = new ConcurrentLinkedQueue<>();
 
     IcebergFileIo(TableFileStore store) {
-        this.store = store;
+        this.store = store.withKeysOf(keys);
+    }
+
+    /** A catalog's client calls this for each table that it loads, and then {@link #setCredentials} if there are any. */
+    IcebergFileIo withTableConfig(Map<String, String> config) {
+        keys.replace(config);
+        return this;
+    }
+
+    @Override
+    public void setCredentials(List<StorageCredential> credentials) {
+        keys.add(credentials);
+    }
+
+    @Override
+    public List<StorageCredential> credentials() {
+        return keys.byPrefix();
     }
 
     TableFileStore store() {

@@ -18,7 +18,7 @@ import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
 import org.apache.iceberg.rest.RESTUtil;
 
-/** Loads or creates a table in an Iceberg REST catalog. It ignores the catalog's settings for file access. */
+/** Loads or creates a table in an Iceberg REST catalog. The store decides whether it uses the keys that the catalog hands out. */
 public final class IcebergRestCatalogClient implements IcebergTableCatalog {
     /** By default Iceberg's client waits without a limit, retries for half a minute, reports each commit, and keeps the metadata of tables in memory. */
     private static final Map<String, String> DEFAULTS = Map.of(
@@ -87,7 +87,7 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
                         .uri(config.get("uri"))
                         .withHeaders(RESTUtil.configHeaders(config))
                         .build(),
-                (context, config) -> files);
+                (context, config) -> files.withTableConfig(config));
         try {
             connecting.initialize("lograft", properties);
             catalog = connecting;

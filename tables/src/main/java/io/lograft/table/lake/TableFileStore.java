@@ -28,6 +28,11 @@ public interface TableFileStore extends AutoCloseable {
     /** Deletes a file, if it exists. */
     void delete(String url) throws IOException;
 
+    /** Returns the store for one table of a catalog. It shares the connections of this one, and is not closed. */
+    default TableFileStore withKeysOf(VendedKeys table) {
+        return this;
+    }
+
     @Override
     default void close() {}
 }

@@ -77,6 +77,13 @@ public final class AzureBlobStore implements CloudObjectStore {
         this.use = use;
     }
 
+    /** Returns a store that uses this token, and the connections of this one. Close only this one. */
+    public AzureBlobStore withSasToken(String token) {
+        String account = caller.address().location().account();
+        return new AzureBlobStore(
+                new AzureContainerCaller(caller, () -> AzureCredentialsParser.parse(token, account)), use);
+    }
+
     @Override
     public void put(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         put(key, parts, null);

@@ -66,6 +66,15 @@ final class AzureContainerCaller implements AutoCloseable {
         this.clock = clock;
     }
 
+    /** Shares the connections of another caller. */
+    AzureContainerCaller(AzureContainerCaller shared, AzureCredentialSource source) {
+        this.address = shared.address;
+        this.source = source;
+        this.transport = shared.transport;
+        this.callMax = shared.callMax;
+        this.clock = shared.clock;
+    }
+
     AzureContainerAddress address() {
         return address;
     }

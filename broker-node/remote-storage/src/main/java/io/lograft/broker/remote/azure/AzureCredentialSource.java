@@ -33,6 +33,10 @@ interface AzureCredentialSource extends AutoCloseable {
         // The services of a managed identity are on the machine itself, where a proxy could not reach them.
         return switch (source) {
             case "environment" -> () -> fromVariables(environment, account);
+            case CloudStoreSettings.BY_CATALOG ->
+                () -> {
+                    throw new AzureCredentialException("the catalog has handed out no token for this file");
+                };
             case "web-identity" ->
                 new AzureTokenCache(
                         new AzureTokenClient(AzureTokenIssuer.WEB_IDENTITY, environment, access.proxy()), clock);

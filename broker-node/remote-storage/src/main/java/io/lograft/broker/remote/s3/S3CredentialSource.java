@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.s3;
 
 import io.lograft.broker.remote.cloud.CloudSecretReader;
+import io.lograft.broker.remote.store.CloudStoreSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -25,9 +26,19 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
     private static final String FILE = "file:";
 
     static S3CredentialSource of(BucketAddress bucket, Map<String, String> environment, SdkHttpClient http) {
-        return switch (bucket.credentials()) {
+        return of(bucket.credentials(), bucket.region(), environment, http);
+    }
+
+    static S3CredentialSource of(AwsKeys keys) {
+        return new S3CredentialSource(keys::credentials, List.of());
+    }
+
+    static S3CredentialSource of(String source, String region, Map<String, String> environment, SdkHttpClient http) {
+        return switch (source) {
+            case CloudStoreSettings.BY_CATALOG ->
+                new S3CredentialSource(S3CredentialSource::noneFromCatalog, List.of());
             case "environment" -> new S3CredentialSource(() -> fromVariables(environment), List.of());
-            case "web-identity" -> webIdentity(bucket.region(), environment, http);
+            case "web-identity" -> webIdentity(region, environment, http);
             case "container" -> closing(ContainerCredentialsProvider.builder().build());
             case "instance" ->
                 closing(InstanceProfileCredentialsProvider.builder()
@@ -36,13 +47,16 @@ record S3CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable
                         .profileFile(AwsClients.NO_PROFILES)
                         .build());
             default ->
-                new S3CredentialSource(
-                        new S3CredentialsFile(Path.of(bucket.credentials().substring(FILE.length()))), List.of());
+                new S3CredentialSource(new S3CredentialsFile(Path.of(source.substring(FILE.length()))), List.of());
         };
     }
 
     private static <P extends AwsCredentialsProvider & SdkAutoCloseable> S3CredentialSource closing(P provider) {
         return new S3CredentialSource(provider, List.of(provider));
+    }
+
+    private static AwsCredentials noneFromCatalog() {
+        throw SdkClientException.create("the catalog has handed out no keys for this file");
     }
 
     private static AwsCredentials fromVariables(Map<String, String> environment) {

@@ -100,11 +100,14 @@ final class S3Failures {
 
     /** Why a source of credentials has none. */
     static String ofSource(RuntimeException failure, BucketAddress bucket) {
+        return ofSource(failure, bucket.names().of("credentials") + "=" + bucket.credentials());
+    }
+
+    static String ofSource(RuntimeException failure, String source) {
         String reason = CloudFailureText.has(failure, IOException.class)
                 ? failure.getMessage() + " (" + CloudFailureText.innermost(failure) + ")"
                 : failure.getMessage();
-        return CloudFailureText.oneLine(
-                "no credentials from " + bucket.names().of("credentials") + "=" + bucket.credentials() + ": " + reason);
+        return CloudFailureText.oneLine("no credentials from " + source + ": " + reason);
     }
 
     /** Hides the secret key and session token, because a store may quote the request in its response. */

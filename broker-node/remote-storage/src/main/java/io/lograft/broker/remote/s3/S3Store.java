@@ -81,6 +81,19 @@ public final class S3Store implements CloudObjectStore {
         s3 = AwsClients.s3(bucket, http);
     }
 
+    private S3Store(S3Store shared, S3CredentialSource source) {
+        this.bucket = shared.bucket;
+        this.http = shared.http;
+        this.callMax = shared.callMax;
+        this.source = source;
+        this.s3 = shared.s3;
+    }
+
+    /** Returns a store that uses these keys, and the connections of this one. Close only this one. */
+    public S3Store withKeys(AwsKeys keys) {
+        return new S3Store(this, S3CredentialSource.of(keys));
+    }
+
     @Override
     public void put(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         put(key, parts, null);

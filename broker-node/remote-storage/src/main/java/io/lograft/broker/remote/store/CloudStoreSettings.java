@@ -28,6 +28,10 @@ public record CloudStoreSettings(
         Optional<String> proxy,
         CloudStoreSettingNames names) {
     public static final String S3_SCHEME = "s3://";
+
+    /** The source of a store that has no keys of its own, because a catalog hands them out for each Iceberg table. */
+    public static final String BY_CATALOG = "catalog";
+
     public static final CloudStoreSettings NONE =
             new CloudStoreSettings(Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -54,6 +58,16 @@ public record CloudStoreSettings(
         return url.startsWith(S3_SCHEME) || url.startsWith(AzureLocation.SCHEME);
     }
 
+    /** Returns true if this is a value of {@code remote.storage.credentials}. */
+    public static boolean isSourceOfKeys(String credentials) {
+        return fault("", RemoteStorageSettingTable.REMOTE_CREDENTIALS, Optional.of(credentials))
+                .isEmpty();
+    }
+
+    public boolean isByCatalog() {
+        return credentials.equals(Optional.of(BY_CATALOG));
+    }
+
     /** Turns the path after a bucket or container into a prefix of keys, which is empty or ends with a slash. */
     public static String keyPrefix(String path) {
         return Stream.of(path.split("/", -1))
@@ -69,6 +83,12 @@ public record CloudStoreSettings(
 
     public CloudStoreSettings withNames(CloudStoreSettingNames other) {
         return new CloudStoreSettings(endpoint, region, credentials, isVirtualHosted, proxy, other);
+    }
+
+    /** As {@link #faultWith}, but for a table's store, whose keys may come from its catalog. */
+    public Optional<String> faultWithTableAt(String url) {
+        Optional<String> source = isByCatalog() ? Optional.of("environment") : credentials;
+        return new CloudStoreSettings(endpoint, region, source, isVirtualHosted, proxy, names).faultWith(url);
     }
 
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
