@@ -32,7 +32,7 @@
 #   make bench-production the same for TLS, groups at the tail, faulty disks, a restart and memory, in 45 minutes
 #   make bench-aims       the ratios to Kafka that the project aims for
 #   make bench-SUBJECT    one subject: clients compact console counts endurance failover healing join kafka keyed many mirror overload
-#                         queues restart start tables tiering transactions validation (docs/reference/benchmarks.md says what they measure)
+#                         queues restart start tables tiering transactions upserts validation (docs/reference/benchmarks.md says what they measure)
 #   make profile          where a warm broker's CPU time goes, with flame graphs (CASES='^keyed' chooses the cases)
 
 MVN := mvn -B -q -Dtests.all=true

@@ -112,6 +112,15 @@ public record BenchCaseCatalog(BenchOptions options) {
                 () -> List.of(sdk("backfill of a table", ONE, IcebergTableBenchmark::backfill)
                         .withoutWarmUp()
                         .withRounds(1)));
+        subjects.put(
+                "upserts",
+                () -> Stream.of(1, 10)
+                        .map(millions -> sdk(
+                                        "upserts, " + millions + " million rows",
+                                        ONE,
+                                        trial -> IcebergUpsertBenchmark.commits(trial, millions * 1_000_000L))
+                                .withoutWarmUp())
+                        .toList());
         subjects.put("validation", BenchCaseCatalog::validation);
         subjects.put(
                 "console",

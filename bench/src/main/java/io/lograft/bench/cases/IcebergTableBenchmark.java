@@ -4,10 +4,11 @@ import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.MaxThroughputLoad;
-import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.run.BenchTrial;
 import io.lograft.model.SchemaDefinition;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The benchmark case in which {@code lograft table run}, with its default heap size, writes a topic's existing records
@@ -30,25 +32,34 @@ final class IcebergTableBenchmark {
     private IcebergTableBenchmark() {}
 
     static void backfill(BenchTrial trial) throws Exception {
-        BenchEnvironment workbench = trial.workbench();
-        String lograft = workbench.source("bin/lograft");
-        workbench.run(Map.of("LOGRAFT_BUILD", ""), lograft, "--build-all");
-        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
-        String subject = topic + "-value";
-        ((SdkLoadDriver) trial.driver())
-                .cluster()
-                .admin()
-                .schemas()
-                .register(subject, SchemaDefinition.of("JSON", SCHEMA));
+        String topic = topicOfOrders(trial);
         double megabytes = fill(trial, topic) / 1e6;
 
-        Path work = workbench.newDirectory("table");
-        Path collections = work.resolve("gc.log");
-        Path lake = work.resolve("lake");
+        Path work = trial.workbench().newDirectory("table");
         long beforeMicros = BenchProcessUsage.endedCommandsMicros();
-        workbench.run(
-                Map.of("LOGRAFT_JAVA_OPTS", "-Xlog:gc:file=" + collections),
-                lograft,
+        writeTable(trial, topic, work);
+        double seconds = (BenchProcessUsage.endedCommandsMicros() - beforeMicros) / 1e6;
+        trial.figure("values, MB", megabytes);
+        trial.figure("the worker's CPU time, s", seconds);
+        trial.figure("on one core, MB/s", megabytes / seconds);
+        trial.figure("most heap after a collection, MiB", heapMibIn(work));
+        trial.figure("the table with the files that were merged, MiB", BenchEnvironment.sizeMib(work.resolve("lake")));
+        BenchEnvironment.delete(work);
+    }
+
+    /** Builds the worker, and returns a new topic that has the schema of {@link #order}. */
+    static String topicOfOrders(BenchTrial trial) throws Exception {
+        BenchEnvironment workbench = trial.workbench();
+        workbench.run(Map.of("LOGRAFT_BUILD", ""), workbench.source("bin/lograft"), "--build-all");
+        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
+        trial.sdk().cluster().admin().schemas().register(topic + "-value", SchemaDefinition.of("JSON", SCHEMA));
+        return topic;
+    }
+
+    /** Runs the worker up to the topic's end. The table and the log of its collections go to the directory. */
+    static void writeTable(BenchTrial trial, String topic, Path work, String... options) throws Exception {
+        Stream<String> command = Stream.of(
+                trial.workbench().source("bin/lograft"),
                 "--bootstrap",
                 trial.lograft().grpcAddresses(),
                 "table",
@@ -56,24 +67,29 @@ final class IcebergTableBenchmark {
                 "--topic",
                 topic,
                 "--subject",
-                subject,
+                topic + "-value",
                 "--to",
-                lake.toString(),
+                work.resolve("lake").toString(),
                 "--until-end");
-        double seconds = (BenchProcessUsage.endedCommandsMicros() - beforeMicros) / 1e6;
-        trial.figure("values, MB", megabytes);
-        trial.figure("the worker's CPU time, s", seconds);
-        trial.figure("on one core, MB/s", megabytes / seconds);
-        trial.figure(
-                "most heap after a collection, MiB",
-                HEAP_AFTER_COLLECTION
-                        .matcher(Files.readString(collections))
+        trial.workbench()
+                .run(
+                        Map.of("LOGRAFT_JAVA_OPTS", "-Xlog:gc:file=" + work.resolve("gc-%p.log")),
+                        Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Returns the most heap that any worker has had in use after a collection. */
+    static int heapMibIn(Path work) throws IOException {
+        int most = 0;
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(work, "gc-*.log")) {
+            for (Path log : logs) {
+                most = HEAP_AFTER_COLLECTION
+                        .matcher(Files.readString(log))
                         .results()
                         .mapToInt(match -> Integer.parseInt(match.group(1)))
-                        .max()
-                        .orElse(0));
-        trial.figure("the table with the files that were merged, MiB", BenchEnvironment.sizeMib(lake));
-        BenchEnvironment.delete(work);
+                        .reduce(most, Math::max);
+            }
+        }
+        return most;
     }
 
     /** Returns the bytes of the values. No two are equal, because Parquet would store a repeated one only once. */
@@ -92,7 +108,7 @@ final class IcebergTableBenchmark {
         return bytes.get();
     }
 
-    private static byte[] order(Random random, long number) {
+    static byte[] order(Random random, long number) {
         int customer = random.nextInt(1_000_000);
         return String.format(
                         Locale.ROOT,
