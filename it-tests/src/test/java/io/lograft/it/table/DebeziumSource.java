@@ -26,20 +26,21 @@ final class DebeziumSource implements AfterEachCallback {
         return database.sql(statements);
     }
 
-    /** Starts Connect with these settings of its converters. It does not wait for the start. */
-    void startConnect(String kafkaBootstrap, String converters) throws IOException {
+    /** Starts Connect with these settings of the connector. It does not wait for the start. */
+    void startConnect(String kafkaBootstrap, String settings) throws IOException {
         Path jars = Shell.ROOT.resolve("target/debezium");
         if (!Files.isDirectory(jars)) {
             throw new AssertionError(jars + " is missing; it is made by: mvn -f it-tests/debezium package");
         }
-        Files.writeString(
-                home.resolve("worker.properties"), converters + """
+        Files.writeString(home.resolve("worker.properties"), """
+                key.converter=org.apache.kafka.connect.json.JsonConverter
+                value.converter=org.apache.kafka.connect.json.JsonConverter
                 bootstrap.servers=%s
                 listeners=http://127.0.0.1:%d
                 plugin.discovery=service_load
                 offset.storage.file.filename=offsets
                 """.formatted(kafkaBootstrap, FreePorts.forBrokers(1)));
-        Files.writeString(home.resolve("connector.properties"), """
+        Files.writeString(home.resolve("connector.properties"), settings + """
                 name=shop
                 connector.class=io.debezium.connector.postgresql.PostgresConnector
                 plugin.name=pgoutput

@@ -90,6 +90,35 @@ class TableOperationsTest {
 
     @Test
     @Tag("long")
+    void anUpsertStopsAtARecordWithoutAKeyAndAtATableOfTheOtherKind() throws Exception {
+        first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
+        operator.runs("topic create stock -p 1");
+        operator.pipes("tea:1\ncake:2\ntea:3\n", "produce stock --key-separator :");
+        String changes = "--topic stock --to " + directory.resolve("changes");
+        String present = "--topic stock --to " + directory.resolve("present");
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), changes).orFail()).containsPattern("stock +3 +0 ");
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), present + " --upsert")
+                        .orFail())
+                .containsPattern("stock +2 +0 ");
+
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), changes + " --upsert")
+                        .err())
+                .contains("TABLE_STOPPED: stock: the table has a row for each record");
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), present).err())
+                .contains("TABLE_STOPPED: stock: the table has a row for each key");
+
+        operator.pipes("4\n", "produce stock");
+        operator.pipes("milk:5\n", "produce stock --key-separator :");
+        Process worker = workers.start(first.bootstrap(), present + " --upsert --commit-interval 200ms");
+        operator.sees("table status", "(?s)stock +stopped +2 +0 +2 .*offset 3 of partition 0: it has no key");
+        stop(worker);
+        assertThat(TableWorkers.untilEnd(first.bootstrap(), present + " --upsert --skip-invalid")
+                        .bothOrFail())
+                .containsPattern("(?s)stock +3 +0 .*warning: stock: skipped offset 3 of partition 0");
+    }
+
+    @Test
+    @Tag("long")
     void plainJsonGetsColumnsFromAnInferredSchema() throws Exception {
         first.start(directory.resolve("first"), "offsets.topic.num.partitions=1");
         operator.runs("topic create clicks -p 2");

@@ -52,6 +52,17 @@ public final class TableWorkers implements AfterEachCallback {
                 .toList();
     }
 
+    /** These columns of a table in a directory, as {@code read_columns.py} prints them. */
+    static List<String> columnsOf(Path table, String... columns) throws Exception {
+        Stream<String> reader =
+                Stream.of("target/pyiceberg/bin/python", "it-tests/src/test/python/read_columns.py", table.toString());
+        return Shell.inRoot()
+                .run(Operator.WAIT, Stream.concat(reader, Stream.of(columns)).toArray(String[]::new))
+                .orFail()
+                .lines()
+                .toList();
+    }
+
     /** What all workers have printed. */
     public String said() {
         StringBuilder text = new StringBuilder();
