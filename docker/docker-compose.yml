@@ -12,7 +12,7 @@
 #   bin/lograft cluster health
 #
 # "--profile monitoring" before "up" adds Prometheus at localhost:9090 and Grafana at localhost:3000. The brokers are open
-# to all, so ports are published on loopback unless PUBLISH_ADDRESS says otherwise. docs/start/install.md lists the variables.
+# to all, so ports are published on loopback unless PUBLISH_ADDRESS says otherwise. docs/book/install.md lists the variables.
 #
 # "--profile secure" gives them certificates; they need TLS, an identity and rights from then on:
 #

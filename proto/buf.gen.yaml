@@ -1,5 +1,5 @@
 # Generates the simple API's code for Go with "buf generate", into target/generated. For another language, replace the
-# plugins: docs/guides/simple-api.md has their names.
+# plugins: docs/clients/simple-api.md has their names.
 version: v2
 inputs:
   - directory: .

@@ -1,4 +1,4 @@
-# The values of the chart. docs/operations/kubernetes.md shows how to use them.
+# The values of the chart. docs/kubernetes/README.md shows how to use them.
 
 # The number of brokers. Their ids are the numbers of their pods, from 0.
 brokers: 3
@@ -47,7 +47,7 @@ storage:
   # Default: the cluster's default class.
   className: ""
 
-# A bucket for tiered topics. docs/reference/object-stores.md says which rights it needs.
+# A bucket for tiered topics. docs/remote-storage/object-stores.md says which rights it needs.
 remoteStorage:
   # Such as s3://history/lograft or azure://acme/history/lograft. Default: no remote storage.
   url: ""

@@ -36,7 +36,7 @@ final class CommandReference {
 
                 This page lists every command of `bin/lograft` with its options, and then [Kafka's commands](#kafkas-commands).
                 `lograft help topic create` prints the same for one command. For an introduction, read the
-                [guide to the command line](../guides/command-line.md).
+                [guide to the command line](../book/command-line.md).
 
                 The exit status is 0 if a command succeeds, 1 if it fails, and 2 if it is used wrongly. `apply --dry-run` exits with 3 if it finds a difference.
 

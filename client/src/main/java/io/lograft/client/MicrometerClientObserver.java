@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records an SDK connection's activity in the Micrometer meters that docs/guides/java-sdk.md lists. The meters of
+ * Records an SDK connection's activity in the Micrometer meters that docs/clients/java-sdk.md lists. The meters of
  * batches and polls are cached; the rare ones are looked up in the registry. Thread-safe.
  */
 final class MicrometerClientObserver implements ClientMetricsObserver {

@@ -40,7 +40,7 @@ class LograftMetricsTest {
     void closeAndFindEachMeterInTheDocument() throws IOException {
         cluster.close();
         fake.close();
-        String document = Files.readString(Path.of("../docs/guides/java-sdk.md"));
+        String document = Files.readString(Path.of("../docs/clients/java-sdk.md"));
         assertThat(registry.getMeters())
                 .allMatch(meter -> document.contains("`" + meter.getId().getName() + "`"));
     }

@@ -102,7 +102,7 @@ final class ErrorCodesTest {
                 | `may_be_written` | the limit `publish-streams` | present if the stream had begun to write |
                 | `diverging_offset` | `LOG_TRUNCATED` | The first offset that differs from what you read. The Java SDK adds `partition`. |
                 | `mirror` | `POLICY_VIOLATION` for a new schema | The mirror that copies the registry. The same request succeeds once it has copied that schema. |
-                | `topic`, `partition`, `damaged_offset`, `damaged_end_offset` | `RECORDS_DAMAGED`, and `STORAGE_ERROR` at a [damaged range](../operations/damage.md) | the first offset of the range, and the first offset after it |
+                | `topic`, `partition`, `damaged_offset`, `damaged_end_offset` | `RECORDS_DAMAGED`, and `STORAGE_ERROR` at a [damaged range](../repair/damage.md) | the first offset of the range, and the first offset after it |
                 | `log_start_offset`, `end_offset` | `OFFSET_OUT_OF_RANGE` of `FetchOne` | the first offset of the partition, and the one after its last readable record |
                 | `expired_ago_ms` | `UNKNOWN_GROUP` | the time since the group's offsets expired |
                 | `topic_id`, `denial` | a denial that hides the topic's name | the topic's id, and who may not do what |

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * port of PostgreSQL as their argument.
  */
 final class GuidePrograms {
-    static final String PAGE = "docs/guides/applications.md";
+    static final String PAGE = "docs/book/applications.md";
 
     /** {@code book} stops its own process at the record "freeze", if that process is the first to see it. */
     private static final String JAVA = """

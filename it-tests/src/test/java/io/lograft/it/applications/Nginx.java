@@ -19,7 +19,7 @@ final class Nginx implements AutoCloseable {
     private final Process process;
 
     Nginx(Path folder, int port, String broker) throws IOException {
-        String server = PageProgram.after("## Behind a proxy", "docs/guides/simple-api.md", "nginx")
+        String server = PageProgram.after("## Behind a proxy", "docs/clients/simple-api.md", "nginx")
                 .source()
                 .replace("listen 7400", "listen 127.0.0.1:" + port)
                 .replace("broker-1:7400", broker);

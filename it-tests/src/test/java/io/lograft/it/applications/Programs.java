@@ -13,7 +13,7 @@ import java.util.Map;
 /** The application of each client, installed into a folder with what it needs. */
 final class Programs {
     private static final Path SOURCES = Shell.ROOT.resolve("it-tests/src/test/applications");
-    private static final String SIMPLE_API = "docs/guides/simple-api.md";
+    private static final String SIMPLE_API = "docs/clients/simple-api.md";
 
     private final Path packages;
     /** Generated code has the name of the Python package, so it needs a folder of its own. */
@@ -37,7 +37,7 @@ final class Programs {
                 "RENEWAL", PageProgram.after("## Renew a token", SIMPLE_API, "python"),
                 "GROUP", PageProgram.after("## Subscribe", SIMPLE_API, "python"),
                 "STAGE", PageProgram.after("## Transact", SIMPLE_API, "python"),
-                "QUEUE", PageProgram.after("## The simple API", "docs/guides/queue-workers.md", "python"));
+                "QUEUE", PageProgram.after("## The simple API", "docs/queues/workers.md", "python"));
         for (Map.Entry<String, PageProgram> loop : loops.entrySet()) {
             Files.writeString(
                     generated.resolve(loop.getKey() + ".loop"), loop.getValue().source());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("clients")
 @Tag("long")
 class FirstProgramsTest {
-    private static final String WORKERS = "docs/guides/queue-workers.md";
+    private static final String WORKERS = "docs/queues/workers.md";
 
     @RegisterExtension
     final SharedCluster shared = new SharedCluster(1);
@@ -33,7 +33,7 @@ class FirstProgramsTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/guides/java-sdk.md"})
+    @ValueSource(strings = {"README.md", "docs/clients/java-sdk.md"})
     void writesAndReadsARecord(String page) throws Exception {
         PageProgram program = PageProgram.first(page, "java");
         String[] command = compile(program);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The programs in Python and JavaScript that a new user copies from the manual. Each runs twice. */
 @Tag("clients")
 class FirstScriptsTest {
-    private static final String PACKAGES = "docs/guides/python-and-node.md";
+    private static final String PACKAGES = "docs/clients/python-and-node.md";
 
     /** Has both packages, and the programs. */
     @TempDir
@@ -74,7 +74,7 @@ class FirstScriptsTest {
     @Tag("long")
     void theWorkerHandlesARecord(String language, String file) throws Exception {
         broker.start(root, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
-        PageProgram program = PageProgram.first("docs/guides/queue-workers.md", language);
+        PageProgram program = PageProgram.first("docs/queues/workers.md", language);
         program.save(folder.resolve(file), broker.bootstrap());
 
         try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
@@ -97,7 +97,7 @@ class FirstScriptsTest {
         output("examples/build", "python");
         broker.start(root);
         new Operator(broker).runs("topic create orders");
-        PageProgram snippet = PageProgram.after("## Publish", "docs/guides/simple-api.md", "python");
+        PageProgram snippet = PageProgram.after("## Publish", "docs/clients/simple-api.md", "python");
         Files.writeString(root.resolve("publish.py"), """
                 import grpc
                 from lograft.v1 import log_service_pb2 as log, log_service_pb2_grpc as services

@@ -39,7 +39,7 @@ class PackageInstallTest {
                 .orFail()
                 .strip();
         String commands = PageProgram.after(
-                        isFromGit ? "### From git" : "## Install", "docs/guides/python-and-node.md", "bash")
+                        isFromGit ? "### From git" : "## Install", "docs/clients/python-and-node.md", "bash")
                 .source();
         Path files = folder.resolve("files");
         if (!isFromGit) {

@@ -52,7 +52,7 @@ final class SyslogNg implements AutoCloseable {
     }
 
     private static String manualsConfiguration(List<String> brokerUrls, String topic) throws IOException {
-        String guide = Files.readString(Shell.ROOT.resolve("docs/guides/http.md"));
+        String guide = Files.readString(Shell.ROOT.resolve("docs/clients/http.md"));
         int start = guide.indexOf("options { log-msg-size");
         return guide.substring(start, guide.indexOf("```", start))
                 .replace("http://broker-1:8082", brokerUrls.get(0))

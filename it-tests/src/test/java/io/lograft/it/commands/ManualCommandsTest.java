@@ -3,15 +3,11 @@ package io.lograft.it.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.it.commands.ManualReader.Step;
-import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,11 +23,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // A command in this JVM may never end, as "cluster top" without --once.
 @Tag("long")
 class ManualCommandsTest {
-    private static final String QUICKSTART = "docs/start/quickstart.md";
-    private static final List<String> SECURE = List.of("docs/operations/security.md", "docs/operations/users.md");
+    private static final String QUICKSTART = "docs/book/quickstart.md";
+
+    /** The security page makes the cluster require certificates, so only the page for users follows it. */
+    private static final List<String> OPERATIONS = List.of(
+            "docs/apply/README.md",
+            "docs/book/brokers.md",
+            "docs/book/configuration.md",
+            "docs/repair/damage.md",
+            "docs/book/healing.md",
+            "docs/book/monitoring.md",
+            "docs/book/partitions.md",
+            "docs/repair/quorum.md",
+            "docs/book/sizing.md",
+            "docs/book/troubleshooting.md",
+            "docs/book/upgrade.md",
+            "docs/book/security.md",
+            "docs/book/users.md");
+
     /** These pages destroy data and restore it. */
-    private static final List<String> RECOVERY = List.of(
-            "docs/operations/disks.md", "docs/operations/metadata-recovery.md", "docs/operations/file-copies.md");
+    private static final List<String> RECOVERY =
+            List.of("docs/repair/disks.md", "docs/repair/metadata-recovery.md", "docs/backups/file-copies.md");
 
     @TempDir
     Path directory;
@@ -74,12 +86,8 @@ class ManualCommandsTest {
         List<Step> quickstart = ManualReader.steps(QUICKSTART);
         followUpToTheStop(quickstart);
 
-        List<String> pages = otherPages();
-        assertThat(pages)
-                .contains("docs/operations/upgrade.md")
-                .containsSequence(SECURE)
-                .endsWith(SECURE.getLast());
-        for (String page : pages) {
+        for (String page : OPERATIONS) {
+            assertThat(ManualReader.steps(page)).as(page).isNotEmpty();
             follow(page);
         }
         reader.follow(quickstart.getLast());
@@ -98,19 +106,5 @@ class ManualCommandsTest {
         for (Step step : ManualReader.steps(page)) {
             reader.follow(step);
         }
-    }
-
-    /** The security page makes the cluster require certificates, so only the page for users follows it. */
-    private static List<String> otherPages() throws IOException {
-        List<String> pages = new ArrayList<>();
-        for (String folder : List.of("docs/start", "docs/operations")) {
-            try (Stream<Path> files = Files.list(Shell.ROOT.resolve(folder))) {
-                files.map(file -> folder + "/" + file.getFileName())
-                        .filter(page -> page.endsWith(".md") && !page.equals(QUICKSTART) && !RECOVERY.contains(page))
-                        .forEach(pages::add);
-            }
-        }
-        pages.sort(Comparator.<String>comparingInt(SECURE::indexOf).thenComparing(Object::toString));
-        return pages;
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the steps of {@code docs/operations/damage.md} for a partition whose only replica has lost its journal. */
+/** Follows the steps of {@code docs/repair/damage.md} for a partition whose only replica has lost its journal. */
 @Tag("faults")
 @Tag("long")
 class JournalRescueTest {
@@ -59,7 +59,7 @@ class JournalRescueTest {
 
         assertThat(lograft("log", "dump", "--verify", partition.toString()).status())
                 .isNotZero();
-        RecoveryPage page = new RecoveryPage("damage.md", new Operator(brokers));
+        RecoveryPage page = new RecoveryPage("repair/damage.md", new Operator(brokers));
         page.replace("/var/lib/lograft/log", logs.toString());
         page.type("log repair");
         lograft("log", "dump", "--verify", partition.toString()).orFail();

@@ -34,7 +34,7 @@ class FrameworksUnderPolicyTest {
     void streamsAndConnectGetTheirTopics() throws Exception {
         ExampleClients.buildOrSkip("java");
         brokers.start(directory);
-        Files.readAllLines(Shell.ROOT.resolve("docs/operations/topic-policies.md")).stream()
+        Files.readAllLines(Shell.ROOT.resolve("docs/apply/topic-policies.md")).stream()
                 .filter(line -> line.startsWith(COMMAND + "broker config"))
                 .forEach(line -> operator.runs(line.substring(COMMAND.length()).replace("'", "")));
         assertThat(operator.tries("topic create wide -p 25").err()).contains("POLICY_VIOLATION");

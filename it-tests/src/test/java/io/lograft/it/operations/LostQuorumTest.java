@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/metadata-recovery.md, with every
+ * A cluster that has lost its metadata quorum comes back by the steps of docs/repair/metadata-recovery.md, with every
  * acknowledged record.
  */
 @Tag("operations")
@@ -193,7 +193,7 @@ class LostQuorumTest {
     }
 
     private static List<String> printedSteps() throws IOException {
-        String page = Files.readString(Shell.ROOT.resolve("docs/operations/metadata-recovery.md"));
+        String page = Files.readString(Shell.ROOT.resolve("docs/repair/metadata-recovery.md"));
         return page.substring(page.indexOf("## Restore the metadata"), page.indexOf("## Restore a backup"))
                 .lines()
                 .map(String::strip)

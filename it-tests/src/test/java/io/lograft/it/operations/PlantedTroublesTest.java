@@ -274,7 +274,7 @@ class PlantedTroublesTest {
 
     /**
      * Returns once the election is on all disks. A disk that hangs during one is another trouble: see
-     * docs/operations/quorum.md.
+     * docs/repair/quorum.md.
      */
     private void makeController(int id) {
         operator.sees("metadata transfer-leader " + id, "the controller is broker " + id);

@@ -60,7 +60,7 @@ class RecoveryPagesTest {
     }
 
     private void backUp() throws IOException {
-        RecoveryPage page = new RecoveryPage("backup.md", operator);
+        RecoveryPage page = new RecoveryPage("backups/README.md", operator);
         page.type("storage check");
         page.type("topic alter");
         page.type("cluster backup");
@@ -70,7 +70,7 @@ class RecoveryPagesTest {
     }
 
     private void undelete() throws IOException {
-        RecoveryPage page = new RecoveryPage("undelete-topic.md", operator);
+        RecoveryPage page = new RecoveryPage("backups/undelete-topic.md", operator);
         // These records are not uploaded yet.
         write("orders", 1000, 1200);
         operator.runs("topic delete orders");
@@ -101,7 +101,7 @@ class RecoveryPagesTest {
     }
 
     private void restoreTheCluster(String bucket) throws IOException {
-        RecoveryPage page = new RecoveryPage("restore-cluster.md", operator);
+        RecoveryPage page = new RecoveryPage("backups/restore-cluster.md", operator);
         page.replace("s3://backups/shop", bucket);
         operator.runs("cluster backup");
         brokers.kill(VOTERS);
@@ -131,7 +131,7 @@ class RecoveryPagesTest {
     }
 
     private void changeTheVoters() throws IOException {
-        RecoveryPage page = new RecoveryPage("quorum.md", operator);
+        RecoveryPage page = new RecoveryPage("repair/quorum.md", operator);
         page.repeat("metadata status");
 
         brokers.kill(List.of(2));
@@ -155,7 +155,7 @@ class RecoveryPagesTest {
     }
 
     private void recoverTheMetadata() throws IOException {
-        RecoveryPage page = new RecoveryPage("metadata-recovery.md", operator);
+        RecoveryPage page = new RecoveryPage("repair/metadata-recovery.md", operator);
         page.replace("-c broker.properties", String.join(" ", brokers.sets(2)));
         page.replace("metadata.backup", directory.resolve("metadata.backup").toString());
         page.type("metadata save");
@@ -211,7 +211,7 @@ class RecoveryPagesTest {
     }
 
     private void changeTheDisks() throws IOException {
-        RecoveryPage page = new RecoveryPage("disks.md", operator);
+        RecoveryPage page = new RecoveryPage("repair/disks.md", operator);
         // This block measures the reader's own disk.
         page.skip("dd if=");
         page.repeat("broker log-dirs");
@@ -234,7 +234,7 @@ class RecoveryPagesTest {
     }
 
     private void watchTheHealing() throws IOException {
-        RecoveryPage page = new RecoveryPage("healing.md", operator);
+        RecoveryPage page = new RecoveryPage("book/healing.md", operator);
         page.type("balance.mode");
         brokers.kill(List.of(3));
         page.repeat("balance status");
@@ -245,7 +245,7 @@ class RecoveryPagesTest {
     }
 
     private void changeTheBrokers() throws IOException {
-        RecoveryPage page = new RecoveryPage("brokers.md", operator);
+        RecoveryPage page = new RecoveryPage("book/brokers.md", operator);
         brokers.restart(List.of(4));
         operator.awaitsHealth();
         page.repeat("broker list");
@@ -279,7 +279,7 @@ class RecoveryPagesTest {
         operator.runs("topic create orders -p 1 -r 3");
         List.of("first", "unlucky", "third").forEach(record -> operator.pipes(record, "produce orders"));
         operator.awaitsHealth();
-        RecoveryPage page = new RecoveryPage("damage.md", operator);
+        RecoveryPage page = new RecoveryPage("repair/damage.md", operator);
         page.replace("data/local/broker-1/log", brokers.logDirectory(1).toString());
         brokers.stop(VOTERS);
         page.type("log dump");

@@ -54,9 +54,9 @@ class FirstGuidesTest {
     @Test
     void printWhatTheyShow() throws Exception {
         readme();
-        new PageReader(host, "docs/start/quickstart.md").typeTheRest();
+        new PageReader(host, "docs/book/quickstart.md").typeTheRest();
         commandLine();
-        new PageReader(host, "docs/guides/java-sdk.md").runJavaClass("Cafe");
+        new PageReader(host, "docs/clients/java-sdk.md").runJavaClass("Cafe");
         http();
         simpleApi();
         queues();
@@ -72,14 +72,14 @@ class FirstGuidesTest {
     }
 
     private void commandLine() throws Exception {
-        PageReader page = new PageReader(host, "docs/guides/command-line.md");
+        PageReader page = new PageReader(host, "docs/book/command-line.md");
         // This block needs the reader's own hosts.
         page.typeUpTo("profile create prod");
         page.typeTheRest();
     }
 
     private void http() throws Exception {
-        PageReader page = new PageReader(host, "docs/guides/http.md");
+        PageReader page = new PageReader(host, "docs/clients/http.md");
         Files.copy(directory.resolve("docs/samples/dpkg.log"), directory.resolve("today.log"));
         // This block is a benchmark.
         page.typeUpTo("topic create bench");
@@ -87,14 +87,14 @@ class FirstGuidesTest {
     }
 
     private void simpleApi() throws Exception {
-        PageReader page = new PageReader(host, "docs/guides/simple-api.md");
+        PageReader page = new PageReader(host, "docs/clients/simple-api.md");
         // This block needs the reader's own module in Go.
         page.typeUpTo("--go_out");
         page.typeTheRest();
     }
 
     private void queues() throws Exception {
-        PageReader page = new PageReader(host, "docs/guides/queues.md");
+        PageReader page = new PageReader(host, "docs/queues/run.md");
         Process worker = page.startInAnotherTerminal(page.typeUpTo("queue work"));
         PrintedBlock explain = page.typeUpTo("queue explain");
         // The page shows a moment between two attempts.
@@ -111,7 +111,7 @@ class FirstGuidesTest {
     }
 
     private void packages() throws Exception {
-        PageReader page = new PageReader(host, "docs/guides/python-and-node.md");
+        PageReader page = new PageReader(host, "docs/clients/python-and-node.md");
         // The packages are installed already.
         page.typeUpTo("pip install");
         page.typeUpTo("--allow-git");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("docker")
 @Tag("root")
 class ShippedContainersTest {
-    private static final String INSTALL = "docs/start/install.md";
+    private static final String INSTALL = "docs/book/install.md";
 
     @TempDir
     static Path directory;

@@ -143,7 +143,7 @@ class TableFromDebeziumTest {
 
     /** Returns the first block in this language from the guide. */
     private static String blockOfGuide(String language) throws IOException {
-        String page = Files.readString(Shell.ROOT.resolve("docs/guides/table-upserts.md"));
+        String page = Files.readString(Shell.ROOT.resolve("docs/tables/upserts.md"));
         String opening = "```" + language + "\n";
         int from = page.indexOf(opening) + opening.length();
         return page.substring(from, page.indexOf("```", from));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the features against the manual's table of versions. Rewrite the table with {@code -Dlograft.rewrite=true}. */
 final class FeatureTest {
-    private static final Path PAGE = Path.of("../docs/reference/metadata-versions.md");
+    private static final Path PAGE = Path.of("../docs/upgrades/metadata-versions.md");
     private static final String HEADING = """
             | Lograft version | metadata version | features that need this metadata version |
             |---|---|---|

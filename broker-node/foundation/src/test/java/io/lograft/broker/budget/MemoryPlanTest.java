@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class MemoryPlanTest {
     private static final Path PAGE = Path.of("../../docs/reference/memory.md");
-    private static final Path SIZING_PAGE = Path.of("../../docs/operations/sizing.md");
+    private static final Path SIZING_PAGE = Path.of("../../docs/book/sizing.md");
     private static final Set<MemoryBudgetCategory> ALL_FEATURES = MemoryPlan.allFeatures();
     private static final List<MemoryPlan> DOCUMENTED =
             List.of(MemoryPlan.ofHeap(1L << 30), MemoryPlan.ofHeap(8L << 30));

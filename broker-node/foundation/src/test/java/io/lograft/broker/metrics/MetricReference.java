@@ -12,7 +12,7 @@ final class MetricReference {
             <!-- DocumentedMetricsTest writes this page from Metric.java. Do not edit it. -->
 
             Every broker serves these metrics at `GET /metrics` on its HTTP port (7402), in Prometheus's text format.
-            [Monitoring and alerts](../operations/monitoring.md) covers the alert rules and the dashboard.
+            [Monitoring and alerts](../book/monitoring.md) covers the alert rules and the dashboard.
 
             - The names of counters get the suffix `_total`.
             - Summaries have the quantiles 0.5, 0.99 and 0.999.
@@ -54,7 +54,7 @@ final class MetricReference {
 
                     These cover both protocols. A broker names at most 100 pairs of user and client id, and prefers the busiest. The
                     rest counts under the client id `(other)`. Aggregate them over brokers with `sum()`. See
-                    [Clients](../operations/monitoring.md#find-a-client-that-floods-the-cluster).""";
+                    [Clients](../book/monitoring.md#find-a-client-that-floods-the-cluster).""";
             case TOPICS ->
                 "Topics\n\nYou get these only from `/metrics?detail=topic`. Aggregate them over brokers with `sum()`.";
             case GROUPS -> """
@@ -69,7 +69,7 @@ final class MetricReference {
 
                     The gauges come from the partitions' leaders, so they also show a transaction that no coordinator knows. The age
                     counts from the first record that a replica stored, and can start again when its broker restarts. See
-                    [Transactions](../operations/transactions.md).""";
+                    [Transactions](../repair/open-transactions.md).""";
             case QUEUES -> """
                     Queues
 
@@ -77,7 +77,7 @@ final class MetricReference {
                     worker or a command uses the queue. The counters are stored with the queue, and start again when it is reset.""";
             case SCHEMAS -> "Schemas\n\nEvery broker has the whole registry. Aggregate its gauges with `max()`.";
             case MIRRORS ->
-                "Mirrors\n\nEach broker reports the partitions that it leads. See [Mirrors](../operations/mirrors.md).";
+                "Mirrors\n\nEach broker reports the partitions that it leads. See [Mirrors](../mirrors/README.md).";
             case DISKS -> "Disks";
             case COMPACTION -> "Compaction";
             case REMOTE -> "Remote storage";

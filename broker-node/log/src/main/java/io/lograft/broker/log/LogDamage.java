@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>The methods need exclusive access to the log, unless they are marked "any thread". Those that throw may block. See {@code
- * docs/internals/damage.md}.
+ * docs/internals/repairs.md}.
  *
  * <p>Compaction does not pass a damaged range. After a repair from a less compacted source, it begins again at that
  * range. A follower that has missed tombstones and copies its whole log again first links its segments into a {@code

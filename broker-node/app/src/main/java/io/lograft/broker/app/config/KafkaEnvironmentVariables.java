@@ -141,7 +141,7 @@ record KafkaEnvironmentVariables(
                 .map(key -> key + " (" + ConfigLoader.variableOf(key) + ")")
                 .collect(Collectors.joining(", "));
         String fix = "its TLS and SASL would be ignored beside Lograft's own " + addresses + "; write all addresses as"
-                + " KAFKA_ variables, or remove those variables and set security.dir (docs/operations/sasl.md)";
+                + " KAFKA_ variables, or remove those variables and set security.dir (docs/sign-in/sasl.md)";
         if (!own.containsKey(SecurityConfigParser.DIRECTORY.key())
                 || kafka.containsKey(KafkaSecurityConfigTranslator.AUTHORIZER)) {
             throw new ConfigException(List.of(new UnsupportedKafkaSetting(line, fix, Optional.empty()).fault(ORIGIN)));

@@ -241,10 +241,9 @@ final class KafkaListenerTranslator {
     private void checkProtocol(String name) {
         String protocol = new ListenerSecurityProtocols(kafka).of(name);
         if (!protocol.equals(ListenerSecurityProtocols.PLAINTEXT) && !ListenerSecurityProtocols.isSasl(protocol)) {
-            throw new IllegalArgumentException(
-                    "listeners: " + name + " asks for " + protocol
-                            + ", but Lograft does not set security per listener: write PLAINTEXT and set"
-                            + " security.dir, so that every listener accepts only SSL and SASL_SSL (docs/operations/security.md)");
+            throw new IllegalArgumentException("listeners: " + name + " asks for " + protocol
+                    + ", but Lograft does not set security per listener: write PLAINTEXT and set"
+                    + " security.dir, so that every listener accepts only SSL and SASL_SSL (docs/book/security.md)");
         }
     }
 

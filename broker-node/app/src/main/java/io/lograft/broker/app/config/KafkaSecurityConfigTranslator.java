@@ -46,7 +46,7 @@ final class KafkaSecurityConfigTranslator {
     private static final String ALLOW_ALL =
             "\"lograft security grant '*' all 'topic:*' --group '*' --transactional-id '*'\"";
     private static final String CERTIFICATES = "brokers know each other by certificates; run \"lograft security init\","
-            + " and set %s to this broker's directory (docs/operations/sasl.md)";
+            + " and set %s to this broker's directory (docs/sign-in/sasl.md)";
 
     /** Kafka's own classes, which do what Lograft does. */
     private static final String KAFKAS_CLASS = "(org\\.apache\\.)?kafka\\.[\\w.]+";

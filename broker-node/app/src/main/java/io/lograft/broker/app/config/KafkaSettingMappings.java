@@ -30,11 +30,11 @@ final class KafkaSettingMappings {
                     + " means all interfaces, and without this line only this machine can connect";
 
     private static final String NO_SECURITY =
-            "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/operations/security.md";
+            "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/book/security.md";
 
     private static final String NO_STORAGE_PLUGINS =
             "tiered storage needs no plugin, and does not read a plugin's objects;"
-                    + " remote.storage.url=s3://BUCKET/PREFIX turns it on; see docs/operations/remote-storage.md";
+                    + " remote.storage.url=s3://BUCKET/PREFIX turns it on; see docs/remote-storage/README.md";
 
     private static final String SELECTOR_CLASS = "replica.selector.class";
     private static final String RACK_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
@@ -123,7 +123,7 @@ final class KafkaSettingMappings {
             missing(
                     "sasl.kerberos.keytab turns on Kerberos, \"lograft security user import\" takes the users of a JAAS"
                             + " entry, sasl.tls.mechanisms limits the mechanisms, and sasl.plaintext.listeners allows SASL"
-                            + " without TLS; see docs/operations/sasl.md",
+                            + " without TLS; see docs/sign-in/sasl.md",
                     Set.of(),
                     "sasl.enabled.mechanisms",
                     "sasl.jaas.config",

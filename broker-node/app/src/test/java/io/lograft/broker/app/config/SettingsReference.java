@@ -25,8 +25,8 @@ final class SettingsReference {
     private static final String PAGE_HEAD = """
         # Settings
 
-        This page lists every setting of brokers, topics and groups. [Configure a broker](../operations/configuration.md)
-        shows how to set them for a broker, and [Topics and partitions](../concepts/topics.md#change-a-topics-settings) for a topic.
+        This page lists every setting of brokers, topics and groups. [Configure a broker](../book/configuration.md)
+        shows how to set them for a broker, and [Topics and partitions](../book/topics.md#change-a-topics-settings) for a topic.
 
         - A topic's own value overrides the broker's.
         - You can change the settings of topics and groups at run time.

@@ -12,7 +12,7 @@ public enum Invariant {
     R7,
     R8,
 
-    // ---- the guarantees to users, see docs/concepts/guarantees.md
+    // ---- the guarantees to users, see docs/book/guarantees.md
     P1,
     P2,
     P3,

@@ -40,7 +40,7 @@ final class OwnTopicKeysTest {
 
     @Test
     void theManualsFileForMirrorMakerExcludesThem() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/guides/coming-from-kafka.md")))
+        assertThat(Files.readString(Path.of("../../docs/book/coming-from-kafka.md")))
                 .contains(DescribeConfigsHandler.OWN_TOPIC_KEYS.pattern());
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * <ul>
  * <li>Damage to the last intact copy of a record. {@link DamageRun.Ending#LOST_RANGE} has that.
  * <li>Damage that makes the end or the identity of every possible leader doubtful (P6). {@link DamageRun.Ending#DOUBTFUL_ENDS} has that.
- * <li>What {@code docs/internals/damage.md} lists as not detected. Any broker may be killed before it has found its damage, so the cases "after a kill" apply to all.
+ * <li>What {@code docs/internals/repairs.md} lists as not detected. Any broker may be killed before it has found its damage, so the cases "after a kill" apply to all.
  * </ul>
  */
 final class DamageInjector {
