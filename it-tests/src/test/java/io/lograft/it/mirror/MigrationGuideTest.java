@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kafka")
 @Tag("long")
 class MigrationGuideTest {
-    private static final Path GUIDE = Shell.ROOT.resolve("docs/book/coming-from-kafka.md");
+    private static final Path GUIDE = Shell.ROOT.resolve("docs/mirrors/from-kafka.md");
     private static final String OF_KAFKA =
             "kafka-acls.sh --bootstrap-server kafka-1:9093 --command-config admin.properties ";
     private static final String LOGINS = "org.apache.kafka.common.security.plain.PlainLoginModule required"
