@@ -260,10 +260,11 @@ final class IcebergTableWriterTask implements Runnable {
             if (source.lacksMemory()) {
                 source.close();
             }
-            Optional<TableCommitOffsets> commit =
-                    core.end(round.sizeBytes() == 0 ? Optional.of(topicState.origin()) : source.origin());
+            Optional<TableSourceTopicState> afterReading =
+                    round.sizeBytes() == 0 ? Optional.of(topicState) : source.describeIfPresent();
+            Optional<TableCommitOffsets> commit = core.end(afterReading.map(TableSourceTopicState::origin));
             if (commit.isPresent()) {
-                commit(catalog, topicState, commit.get(), round);
+                commit(catalog, afterReading.orElse(topicState), commit.get(), round);
                 roundRecordsMax = Math.min(recordsLimit(), 2 * roundRecordsMax);
             }
         } catch (IcebergRecordPartitioner.TooManyPartitions scattered) {

@@ -60,6 +60,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private int skippedCount;
     private String firstSkipped;
 
+    /** The topic's state is from after the round's records were read. */
     IcebergUpsertWriter(
             IcebergTable table,
             TableSourceTopicState topic,

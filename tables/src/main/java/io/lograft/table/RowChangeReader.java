@@ -23,7 +23,7 @@ import org.apache.iceberg.types.Types;
 /** Decodes the records of one round into the changes that they make to a table with one row for each key. */
 final class RowChangeReader {
     /** What a value says. The row is null unless the kind is an upsert. */
-    private record Meaning(RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row) {}
+    private record Meaning(RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, boolean isOfDebezium) {}
 
     private final TableRecordDecoder decoder;
     private final IcebergRowBuilder rows;
@@ -51,7 +51,7 @@ final class RowChangeReader {
         if (meaning.kind() == RowChange.Kind.TRUNCATE) {
             return RowChange.of(index, meaning.kind(), order, null);
         }
-        ByteBuffer key = keyOf(record);
+        ByteBuffer key = keyOf(record, meaning);
         List<Integer> leftOut = meaning.row() == null ? List.of() : leftOutOf(rows.rowOf(record, meaning.row()));
         ByteBuffer formerKey = leftOut.isEmpty() ? key : formerKeyOf(record).orElse(key);
         return new RowChange(index, meaning.kind(), order, key, formerKey, leftOut);
@@ -68,12 +68,12 @@ final class RowChangeReader {
     private Meaning meaningOf(Entry record) throws IOException {
         long timeUs = record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
         if (record.value() == null) {
-            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null);
+            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, false);
         }
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
         if (envelope.isEmpty()) {
-            return new Meaning(RowChange.Kind.UPSERT, timeUs, value);
+            return new Meaning(RowChange.Kind.UPSERT, timeUs, value, false);
         }
         RowChange.Kind kind = envelope.get().kind();
         return new Meaning(
@@ -82,7 +82,8 @@ final class RowChangeReader {
                 kind == RowChange.Kind.UPSERT
                         ? new DecodingOutcome.Decoded(
                                 value.schemaId(), envelope.get().after())
-                        : null);
+                        : null,
+                true);
     }
 
     private static DecodingOutcome.Decoded decoded(String part, DecodingOutcome outcome) throws InvalidRecordException {
@@ -94,12 +95,17 @@ final class RowChangeReader {
         };
     }
 
-    private ByteBuffer keyOf(Entry record) throws IOException {
+    private ByteBuffer keyOf(Entry record, Meaning meaning) throws IOException {
         if (record.key() == null) {
             throw new InvalidRecordException(
                     "it has no key; a table from Debezium needs a primary key, or message.key.columns");
         }
         Optional<DecodingOutcome> outcome = decoder.decodeKey(record.key(), record.headers());
+        if (outcome.isEmpty() && seemsToNameSchema(record, meaning)) {
+            throw new InvalidRecordException(
+                    "its key begins with a schema id, but the registry shows no subject for the"
+                            + " topic's keys; give --key schema, or --key bytes if the keys have none");
+        }
         RowKey key = outcome.isEmpty()
                 ? RowKey.ofBytes(record.key())
                 : RowKey.of(decoded("key", outcome.get()).row());
@@ -109,6 +115,16 @@ final class RowChangeReader {
                     + "; if the primary key has changed, write a new table from a new topic");
         }
         return key.bytes();
+    }
+
+    /** Compared as bytes, such a key would get a second row as soon as its schema has another id. */
+    private boolean seemsToNameSchema(Entry record, Meaning meaning) throws IOException {
+        // Many binary keys, such as longs, begin like an id. A topic of those seldom has values with one.
+        boolean hasValueWithId = meaning.row() != null && meaning.row().schemaId() != null;
+        return hasValueWithId
+                && decoder.decodeKeyOnTrial(record.key(), record.headers())
+                        .filter(key -> meaning.isOfDebezium() || key instanceof DecodingOutcome.Decoded)
+                        .isPresent();
     }
 
     private static List<Integer> leftOutOf(GenericRecord row) {

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.RESTException;
@@ -16,6 +17,10 @@ import org.apache.iceberg.exceptions.RESTException;
  */
 final class TableFailureFormatter {
     private static final int CAUSES_MAX = 10;
+
+    /** AWS answers a wrong signature with the request's headers, which have the session token. */
+    private static final Pattern QUOTED_REQUEST =
+            Pattern.compile("(?i)(\\\\n|\\s)*(the canonical string|x-amz-security-token:).*");
 
     private TableFailureFormatter() {}
 
@@ -44,6 +49,7 @@ final class TableFailureFormatter {
         return Objects.requireNonNullElse(failure.getMessage(), failure.toString())
                 .lines()
                 .findFirst()
+                .map(line -> QUOTED_REQUEST.matcher(line).replaceFirst(""))
                 .orElse("");
     }
 }

@@ -86,10 +86,10 @@ final class TableSourceTopicReader implements AutoCloseable {
                 logs);
     }
 
-    /** Returns the topic's cluster id and topic id, or empty if it does not exist. */
-    Optional<TableSourceTopicId> origin() {
+    /** Returns empty if the topic does not exist. */
+    Optional<TableSourceTopicState> describeIfPresent() {
         try {
-            return Optional.of(describe().origin());
+            return Optional.of(describe());
         } catch (LograftException failure) {
             if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
                 return Optional.empty();

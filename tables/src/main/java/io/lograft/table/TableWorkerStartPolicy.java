@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 
 /**
@@ -68,11 +67,9 @@ final class TableWorkerStartPolicy {
         return hasStarted ? Optional.empty() : fatal;
     }
 
-    /** AWS answers a wrong signature with 403. */
     private static boolean isRefusedSignIn(Throwable failure) {
         return causesOf(failure)
                 .anyMatch(cause -> cause instanceof NotAuthorizedException
-                        || cause instanceof ForbiddenException
                         || (cause instanceof ObjectStoreException ofStore && ofStore.hasWrongCredentials()));
     }
 

@@ -28,6 +28,7 @@ final class SourceDatabaseModel {
     private final Map<Integer, SourceRow> rows = new TreeMap<>();
     private final Map<Integer, Integer> lastPartitions = new HashMap<>();
     private final List<Change> history = new ArrayList<>();
+    private final Map<Integer, Integer> homes = new HashMap<>();
     private String idType = "int32";
     private long timeUs = 1_000_000;
 
@@ -45,8 +46,10 @@ final class SourceDatabaseModel {
             truncate();
         } else if (draw == 1) {
             topic.addPartition();
+            moveKeys();
         } else if (draw == 2) {
             idType = idType.equals("int32") ? "int64" : "int32";
+            moveKeys();
         } else if (old == null || draw < 30) {
             SourceRow row = new SourceRow("name" + timeUs, "body" + timeUs, false);
             upsert(old == null ? "c" : "u", id, row, row.body(), List.of());
@@ -66,9 +69,13 @@ final class SourceDatabaseModel {
         }
     }
 
-    /** As with a producer's hash, the partition depends on the key's bytes and on the number of partitions. */
     private int partitionOf(int id) {
-        return (id + (idType.equals("int32") ? 0 : 1)) % topic.partitionCount();
+        return homes.computeIfAbsent(id, first -> random.nextInt(topic.partitionCount()));
+    }
+
+    /** No key returns to a partition that it has left, because it could then get an outdated body, as the manual says. */
+    private void moveKeys() {
+        homes.replaceAll((id, partition) -> random.nextInt(partition, topic.partitionCount()));
     }
 
     private void upsert(String operation, int id, SourceRow row, String sentBody, List<RecordHeader> headers) {

@@ -104,6 +104,16 @@ class UpsertTableTest {
         assertThat(rig.rows()).containsExactly("n=2");
     }
 
+    @Test
+    void aKeyWithASchemaIdIsNotComparedAsBytesUnasked() throws Exception {
+        byte[] key = rig.setup.avroFields("{'name':'id','type':'int'}").encoded("{'id':1}");
+        produce(0, new byte[Long.BYTES], rig.setup.encoded("{'id':0}"));
+        assertThat(rig.rows()).as("a long is no schema id").containsExactly("id=0");
+        produce(0, key, rig.setup.encoded("{'id':1}"));
+
+        assertThatThrownBy(rig::commit).hasMessageContaining("give --key schema, or --key bytes");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'type':'string'                                    | 'long'  | '__debezium_unavailable_value'               | long

@@ -33,7 +33,12 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
     public Set<Integer> unfinishedAt(Map<Integer, TableSourceOffset> marks) {
         return IntStream.range(0, partitionCount)
                 .filter(partition -> !(logs.get(partition) instanceof Log log)
-                        || log.gaps().countBetween(marks.get(partition).offset(), log.end()) > 0)
+                        || log.gaps()
+                                        .countBetween(
+                                                marks.getOrDefault(partition, TableSourceOffset.at(0))
+                                                        .offset(),
+                                                log.end())
+                                > 0)
                 .boxed()
                 .collect(Collectors.toSet());
     }

@@ -171,6 +171,14 @@ public final class TableRecordDecoder {
         return new DecodingOutcome.Decoded(null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value)));
     }
 
+    /** Decodes a key whose schema id {@link #decodeKey} has not trusted. Returns empty with {@code --key bytes}. */
+    public Optional<DecodingOutcome> decodeKeyOnTrial(byte[] key, List<RecordHeader> headers) throws IOException {
+        Optional<SchemaEnvelope> named = SchemaEnvelope.of(KeyOrValue.KEY, ByteBuffer.wrap(key), headers);
+        return named.isEmpty() || options.key() == KeyFormat.BYTES
+                ? Optional.empty()
+                : Optional.of(keysById.decode(named.get(), headers));
+    }
+
     /** Returns empty for a key that has no schema. */
     public Optional<DecodingOutcome> decodeKey(byte[] key, List<RecordHeader> headers) throws IOException {
         if (key == null || options.key() == KeyFormat.BYTES) {

@@ -21,6 +21,8 @@ public record IcebergCatalogConfig(Map<String, String> properties) {
     public static IcebergCatalogConfig of(
             Map<String, String> ofFile, Optional<String> credentials, StoreAccess s3, StoreAccess azure) {
         Map<String, String> properties = new HashMap<>(ofFile);
+        // Iceberg mixes these with a table's own properties, where they would pass for keys of the catalog.
+        properties.keySet().removeIf(name -> name.startsWith("s3.") || name.startsWith("adls."));
         String authType = Boolean.parseBoolean(properties.remove(LEGACY_SIGV4))
                 ? AuthProperties.AUTH_TYPE_SIGV4
                 : properties

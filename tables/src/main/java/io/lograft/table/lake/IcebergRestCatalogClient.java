@@ -11,8 +11,10 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.SessionCatalog.SessionContext;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.exceptions.RESTException;
 import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
@@ -91,6 +93,9 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
         try {
             connecting.initialize("lograft", properties);
             catalog = connecting;
+        } catch (ForbiddenException refused) {
+            // AWS answers a wrong signature with 403. Later, that status may concern a single table.
+            throw new NotAuthorizedException(refused, "%s", refused.getMessage());
         } finally {
             if (catalog == null) {
                 connecting.close();

@@ -52,6 +52,9 @@ public final class IcebergRowDelta {
         void accept(int index, Record values) throws IOException;
     }
 
+    /** A file that has rows of the round's keys, and the filter for the row groups that can have them. */
+    private record Match(DataFile file, Expression rowGroups) {}
+
     private final IcebergTable lake;
     private final Table table;
     private final Instant now;
@@ -64,8 +67,7 @@ public final class IcebergRowDelta {
     private final List<DataFile> removedRows = new ArrayList<>();
     private final List<DeleteFile> removedDeletes = new ArrayList<>();
 
-    /** The files that have rows of the round's keys, by URL. */
-    private final Map<String, DataFile> matchingFiles = new HashMap<>();
+    private final Map<String, Match> matchesByUrl = new HashMap<>();
 
     private long rowCount;
     private long deletedErrorRows;
@@ -137,7 +139,7 @@ public final class IcebergRowDelta {
                 }
                 if (deleted == null) {
                     deleted = IcebergPositionDeletes.read(lake, task);
-                    matchingFiles.put(file.location(), file);
+                    matchesByUrl.put(file.location(), new Match(file, rowGroups));
                 }
                 if (!deleted.isDeleted(rows.position())
                         && changes.replaces(
@@ -166,12 +168,16 @@ public final class IcebergRowDelta {
      */
     public void readValues(List<StoredRow> rows, Set<Integer> columnIds, ValueReceiver receiver) throws IOException {
         Schema columns = new Schema(Stream.concat(
-                        columnIds.stream().map(table.schema()::findField), Stream.of(MetadataColumns.ROW_POSITION))
+                        columnIds.stream().map(table.schema()::findField),
+                        Stream.of(
+                                MetadataColumns.ROW_POSITION, table.schema().findField(IcebergMetadataColumns.ROW_KEY)))
                 .toList());
         int next = 0;
         while (next < rows.size()) {
             String url = rows.get(next).file();
-            try (CloseableIterable<Record> all = IcebergRowCopier.rowsOf(lake, matchingFiles.get(url), columns)) {
+            Match match = matchesByUrl.get(url);
+            try (CloseableIterable<Record> all =
+                    IcebergRowCopier.rowsOf(lake, match.file(), columns, match.rowGroups())) {
                 Iterator<Record> stored = all.iterator();
                 Record values = stored.next();
                 for (; next < rows.size() && rows.get(next).file().equals(url); next++) {

@@ -23,7 +23,8 @@ import org.apache.iceberg.types.Comparators;
  * depend on how the records were divided into rounds, or on which partition was read first.
  *
  * <p>A change that leaves out a value takes it from the row before it. That row can be in another partition, where
- * later changes to it may still be unread. The value then counts as unknown, so that it is never an outdated one.
+ * later changes to it may still be unread. The value then counts as unknown. A row in the same
+ * partition is trusted, which is wrong only for a key that has left its partition and returned.
  *
  * <p>Create it with the round's changes. Then show it what the table has, with {@link #replaces} and {@link
  * #noteDeletedKey}. Then ask for the {@link #rows} and the {@link #deletions} to write.
@@ -79,13 +80,15 @@ public final class NewestChanges {
      * Applies the changes to each other.
      *
      * @param changes in the order of reading
-     * @param unfinished the partitions that may have had more records when the round began
+     * @param unfinished the partitions that may have more records than were read
      * @param truncation the newest one of earlier rounds
      */
     public NewestChanges(List<RowChange> changes, Set<Integer> unfinished, Optional<ChangeOrder> truncation) {
         Map<Integer, Long> reachedUs = new HashMap<>();
-        changes.forEach(change ->
-                reachedUs.merge(change.order().partition(), change.order().timeUs(), Math::max));
+        changes.stream()
+                .filter(change -> change.kind() != RowChange.Kind.TOMBSTONE)
+                .forEach(change -> reachedUs.merge(
+                        change.order().partition(), change.order().timeUs(), Math::max));
         completeUpToUs = unfinished.stream()
                 .mapToLong(partition -> reachedUs.getOrDefault(partition, ChangeOrder.NO_TIME))
                 .min()

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.iceberg.exceptions.ForbiddenException;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.io.StorageCredential;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +116,7 @@ class CloudCatalogTest {
     void aWrongKeyIsRefusedAndAMissingOneIsNamed() throws IOException {
         try (IcebergTableCatalog catalog = catalogWith(Optional.of(keysInFile("wrong")))) {
             assertThatThrownBy(() -> catalog.load(TestLake.ORIGIN))
-                    .isInstanceOf(ForbiddenException.class)
+                    .isInstanceOf(NotAuthorizedException.class)
                     .hasMessageContaining("The signature does not match");
         }
         try (IcebergTableCatalog catalog = catalogWith(Optional.of("file:" + directory.resolve("missing")))) {
@@ -128,6 +128,7 @@ class CloudCatalogTest {
     @Test
     void noOtherSourceIsTriedIfTheCatalogHandsOutNoKeys() throws IOException {
         cloud.vending = CloudCatalogStandIn.Vending.NOWHERE;
+        properties.putAll(Map.of("s3.access-key-id", "OPERATOR", "s3.secret-access-key", "secret"));
         try (IcebergTableCatalog catalog = catalogWith(Optional.of(keysInFile("worker-secret")))) {
             assertThatThrownBy(() -> TestLake.appendUpTo(catalog.load(TestLake.ORIGIN), 1))
                     .hasStackTraceContaining(
