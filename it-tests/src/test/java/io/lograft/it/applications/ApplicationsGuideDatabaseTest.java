@@ -215,7 +215,7 @@ class ApplicationsGuideDatabaseTest {
             }
         }
 
-        sql(PageProgram.after("### Upgrade an outbox", GuidePrograms.PAGE, "sql")
+        sql(PageProgram.after("### Upgrade an outbox", "docs/upgrades/changed-behavior.md", "sql")
                 .source());
         start("python", OUTBOX);
         awaitEmptyOutbox();
