@@ -48,6 +48,7 @@ public final class BenchDocsWriter {
 
     static String manual(String page, BenchResults results) {
         String text = replace(page, "run", runs(results));
+        text = replace(text, "summary", BenchHeadlineMetric.table(results) + "\n" + KafkaWinSummary.of(results));
         for (String name : TABLES) {
             String plot = name.equals("rate") ? "![Latency against rate](benchmarks-latency.svg)\n\n" : "";
             List<String> cases = results.cases(name);
@@ -79,8 +80,8 @@ public final class BenchDocsWriter {
         return replace(
                 page,
                 "headlines",
-                "![Rates, CPU time and latency of Kafka and Lograft](docs/reference/benchmarks.svg)\n\n"
-                        + BenchHeadlineMetric.table(results) + "\n" + KafkaWinSummary.of(results));
+                BenchHeadlineMetric.sentence(results)
+                        + "\n![Rates, latency and failover of Kafka and Lograft](docs/reference/benchmarks.svg)\n");
     }
 
     static String replace(String page, String name, String content) {

@@ -1,22 +1,37 @@
 package io.lograft.bench.report;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * One row of the README's table and plot. The list is fixed in advance, so the results cannot influence what is shown.
+ * One row of the manual's summary. The list is fixed in advance, so the results cannot influence what is shown.
  */
 public record BenchHeadlineMetric(String text, String caseName, String figure) {
+    static final BenchHeadlineMetric WRITES =
+            new BenchHeadlineMetric("keyed writes, client's defaults", "write keyed", BenchSample.RATE);
+    static final BenchHeadlineMetric READS =
+            new BenchHeadlineMetric("reads by one group", "read 1 KiB, one group", BenchSample.RATE);
+    static final BenchHeadlineMetric LATENCY =
+            new BenchHeadlineMetric("p99 at 25,000 records/s", "rate 25,000/s", BenchSample.P99);
+    static final BenchHeadlineMetric FAILOVER =
+            new BenchHeadlineMetric("pause after a leader is killed", "kill-leader", BenchSample.LONGEST_WRITE);
+
+    /** Those of the README's plot. */
+    static final List<BenchHeadlineMetric> PLOTTED = List.of(WRITES, READS, LATENCY, FAILOVER);
+
     static final List<BenchHeadlineMetric> ALL = List.of(
-            new BenchHeadlineMetric("keyed writes, client's defaults", "write keyed", BenchSample.RATE),
+            WRITES,
             new BenchHeadlineMetric("brokers' CPU time for them", "write keyed", BenchSample.BROKER_CPU),
             new BenchHeadlineMetric("keyed writes for 25 seconds", "write keyed for 25 s", BenchSample.RATE),
             new BenchHeadlineMetric("writes in large batches", "write 1 KiB", BenchSample.RATE),
-            new BenchHeadlineMetric("reads by one group", "read 1 KiB, one group", BenchSample.RATE),
+            READS,
             new BenchHeadlineMetric("p50 at 25,000 records/s", "rate 25,000/s", BenchSample.P50),
-            new BenchHeadlineMetric("p99 at 25,000 records/s", "rate 25,000/s", BenchSample.P99),
+            LATENCY,
             new BenchHeadlineMetric("p99 with one slow disk", "slow disk, quorum", BenchSample.P99),
-            new BenchHeadlineMetric("pause after a leader is killed", "kill-leader", BenchSample.LONGEST_WRITE));
+            FAILOVER);
 
     /** All of them have Kafka's client. */
     static final List<String> SYSTEMS = List.of(BenchSample.KAFKA, BenchSample.KAFKA_FSYNC, BenchSample.KAFKA_CLIENT);
@@ -34,7 +49,7 @@ public record BenchHeadlineMetric(String text, String caseName, String figure) {
         List<String> cells = new ArrayList<>(List.of(title()));
         for (String system : SYSTEMS) {
             cells.add(results.of(caseName, system, figure)
-                            .map(BenchMedianMinMax::text)
+                            .map(range -> range.text(this::format))
                             .orElse("–")
                     + BenchTableFormatter.marks(results, caseName, system));
         }
@@ -45,6 +60,29 @@ public record BenchHeadlineMetric(String text, String caseName, String figure) {
     }
 
     String title() {
-        return text + ", " + figure.substring(figure.lastIndexOf(", ") + 1).strip();
+        return text + ", "
+                + (BenchSample.isRate(figure)
+                        ? "records/s"
+                        : figure.substring(figure.lastIndexOf(", ") + 1).strip());
+    }
+
+    /** Rates are measured in thousands, but a unit of "1,000 records/s" would read like a fixed load. */
+    String format(double value) {
+        return BenchSample.isRate(figure)
+                ? String.format(Locale.ROOT, "%,.0f", new BigDecimal(value * 1_000, new MathContext(3)))
+                : BenchMedianMinMax.format(value);
+    }
+
+    /** Returns the README's sentence, which has Lograft's median ratios to Kafka as it comes. */
+    static String sentence(BenchResults results) {
+        return "Although Lograft fsyncs before it acknowledges and Kafka does not, it writes keyed records "
+                + WRITES.ratio(results) + " times as fast as Kafka, and reads " + READS.ratio(results)
+                + " times as fast.\n";
+    }
+
+    private String ratio(BenchResults results) {
+        return BenchMedianMinMax.of(results.ratios(caseName, BenchSample.KAFKA_CLIENT, BenchSample.KAFKA, figure))
+                .map(range -> String.format(Locale.ROOT, "%.1f", range.median()))
+                .orElse("–");
     }
 }

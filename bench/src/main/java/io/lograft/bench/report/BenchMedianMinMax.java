@@ -2,6 +2,7 @@ package io.lograft.bench.report;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.DoubleFunction;
 import java.util.stream.DoubleStream;
 
 /** The median, minimum and maximum of one benchmark metric over its rounds. */
@@ -22,6 +23,10 @@ public record BenchMedianMinMax(double median, double min, double max, int round
     }
 
     String text() {
-        return format(median) + (rounds == 1 ? "" : " (" + format(min) + "–" + format(max) + ")");
+        return text(BenchMedianMinMax::format);
+    }
+
+    String text(DoubleFunction<String> format) {
+        return format.apply(median) + (rounds == 1 ? "" : " (" + format.apply(min) + "–" + format.apply(max) + ")");
     }
 }

@@ -20,7 +20,7 @@ final class BenchPlotRenderer {
     private static final List<String> CURVES = List.of(BenchSample.KAFKA, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
     private static final int WIDTH = 760;
     private static final int GROUP_HEIGHT = 80;
-    private static final int BAR_WIDTH_MAX = 280;
+    private static final int BAR_WIDTH_MAX = 620;
 
     private final StringBuilder svg = new StringBuilder();
 
@@ -39,21 +39,31 @@ final class BenchPlotRenderer {
 
     /** A group of bars for each headline, with its own scale. A line goes from the minimum to the maximum. */
     static String headlines(BenchResults results) {
-        List<BenchHeadlineMetric> headlines = BenchHeadlineMetric.ALL.stream()
+        List<BenchHeadlineMetric> headlines = BenchHeadlineMetric.PLOTTED.stream()
                 .filter(each -> results.cases("").contains(each.caseName()))
                 .toList();
+        int bottom = 80 + GROUP_HEIGHT * headlines.size();
         BenchPlotRenderer plot = new BenchPlotRenderer(
                 BenchHeadlineMetric.SYSTEMS,
-                "Lograft beside Kafka (less is better, unless it says otherwise)",
-                68 + GROUP_HEIGHT * Math.ceilDiv(headlines.size(), 2));
+                "Lograft beside Kafka: medians, with lines from minimum to maximum",
+                bottom + 12);
         for (int i = 0; i < headlines.size(); i++) {
-            plot.bars(results, headlines.get(i), 16 + i % 2 * WIDTH / 2, 80 + i / 2 * GROUP_HEIGHT);
+            plot.bars(results, headlines.get(i), 16, 80 + i * GROUP_HEIGHT);
         }
+        plot.text(
+                16,
+                bottom,
+                "start",
+                BenchTableFormatter.legend(plot.svg.toString()).strip());
         return plot.end();
     }
 
     private void bars(BenchResults results, BenchHeadlineMetric headline, int x, int top) {
-        text(x, top, "start", headline.title() + (BenchSample.isRate(headline.figure()) ? " (more is better)" : ""));
+        text(
+                x,
+                top,
+                "start",
+                headline.title() + (BenchSample.isRate(headline.figure()) ? " (more" : " (less") + " is better)");
         List<Optional<BenchMedianMinMax>> ranges = BenchHeadlineMetric.SYSTEMS.stream()
                 .map(system -> results.of(headline.caseName(), system, headline.figure()))
                 .toList();
@@ -68,7 +78,7 @@ final class BenchPlotRenderer {
             int y = top + 7 + 16 * i;
             String marks = BenchTableFormatter.marks(results, headline.caseName(), BenchHeadlineMetric.SYSTEMS.get(i));
             if (ranges.get(i).isEmpty()) {
-                text(x, y + 11, "start", marks);
+                text(x, y + 11, "start", BenchHeadlineMetric.SYSTEMS.get(i) + ": not measured" + marks);
                 continue;
             }
             BenchMedianMinMax range = ranges.get(i).get();
@@ -76,7 +86,7 @@ final class BenchPlotRenderer {
                     "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
                     x, y, range.median() * unit, COLORS.get(BenchHeadlineMetric.SYSTEMS.get(i)));
             add("<path d='M%.1f %dH%.1f' stroke='black'/>", x + range.min() * unit, y + 7, x + range.max() * unit);
-            text(x + 6 + range.max() * unit, y + 11, "start", BenchMedianMinMax.format(range.median()) + marks);
+            text(x + 6 + range.max() * unit, y + 11, "start", headline.format(range.median()) + marks);
         }
     }
 

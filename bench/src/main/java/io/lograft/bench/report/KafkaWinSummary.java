@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Writes the README's sentence that names each kind of case that Kafka wins, in any table of the manual. */
+/** Writes the sentence that names each kind of case that Kafka wins, in any table of the manual. */
 final class KafkaWinSummary {
     /** The words for the cases or the figures whose names match. The sentence has them in this order. */
     private record Kind(String pattern, String words) {}

@@ -77,8 +77,17 @@ final class BenchHeadlineMetricTest {
         BenchResults results = new BenchResults(samples);
 
         assertThat(BenchHeadlineMetric.table(results))
-                .contains("| keyed writes for 25 seconds, 1,000 records/s | 100 | – | 200 | Lograft |");
+                .contains("| keyed writes for 25 seconds, records/s | 100,000 | – | 200,000 | Lograft |");
         assertThat(KafkaWinSummary.of(results)).endsWith(": keyed writes (rate), sustained writes (rate).\n");
+    }
+
+    @Test
+    void theReadmesSentenceHasTheMedianRatios() {
+        add("write keyed", BenchSample.RATE, 100, 150, 100, 200, 10, 90);
+        add("read 1 KiB, one group", BenchSample.RATE, 100, 90);
+
+        assertThat(BenchHeadlineMetric.sentence(new BenchResults(samples)))
+                .contains("records 2.0 times", "reads 0.9 times");
     }
 
     @Test
