@@ -41,6 +41,11 @@
       <groupId>io.lograft</groupId><artifactId>lograft-tables</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- The same for the shaded SDK, with which the tests compile applications. -->
+    <dependency>
+      <groupId>io.lograft</groupId><artifactId>lograft-sdk</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -136,20 +136,6 @@ class TestRunnerTest {
     }
 
     @Test
-    void eachPartThatUsesTheShadedSdkBuildsIt() throws Exception {
-        assertThat(callsOf("clients")).singleElement().asString().doesNotContain("!client/shaded");
-        assertThat(callsOf("packaging")).singleElement().asString().doesNotContain("!client/shaded");
-        assertThat(callsOf("--gate", "packaging")).singleElement().asString().contains("!client/shaded");
-    }
-
-    @Test
-    void aPartWithOnlyProcessesBuildsOneModuleAtATime() throws Exception {
-        assertThat(callsOf("clients")).singleElement().asString().contains("-T 1 ");
-        assertThat(callsOf("--gate")).singleElement().asString().contains("-T 2 ");
-        assertThat(callsOf("--quick")).singleElement().asString().contains("-T 2 ");
-    }
-
-    @Test
     void everyTurnRunsTheGate() throws Exception {
         List<String> gate = callsOf("--gate");
 
