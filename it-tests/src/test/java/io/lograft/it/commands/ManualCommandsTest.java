@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the {@code sh} blocks of the start and operations pages. A {@code bash} block needs other machines or
+ * Runs the {@code sh} blocks of the quickstart and of the pages for operators. A {@code bash} block needs other machines or
  * the reader's own values, so {@code DocumentedCommandsTest} only parses it.
  */
 @Tag("commands")
