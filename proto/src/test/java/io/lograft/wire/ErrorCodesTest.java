@@ -108,9 +108,6 @@ final class ErrorCodesTest {
                 | `topic_id`, `denial` | a denial that hides the topic's name | the topic's id, and who may not do what |
                 | `address` | the Java SDK, if no broker could answer | the address that it tried last |
 
-                Brokers up to 0.5.0 do not send these fields. From their messages, the Java SDK recovers `limit`, `may_be_written`, `diverging_offset`,
-                `expired_ago_ms` (in whole minutes), `topic_id` and `denial`. The packages for Python and Node.js recover `limit`.
-
                 ## Codes
 
                 | code | number | do | gRPC status | meaning |

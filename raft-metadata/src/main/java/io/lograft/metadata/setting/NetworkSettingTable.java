@@ -80,7 +80,7 @@ public final class NetworkSettingTable {
 
     public static final Setting<Duration> GATHER_MAX = ROWS.broker("kafka.produce.gather.ms", millis(0, 1_000))
             .byDefault(50)
-            .described("It has no effect, and is accepted so that files for version 0.2.0 keep working.");
+            .described("It has no effect, and is accepted so that older files keep working.");
 
     public static final Setting<Integer> THREADS_PER_POOL = ROWS.broker(
                     "num.threads.per.pool", intsFrom(1).adjustedTo(2, 256))

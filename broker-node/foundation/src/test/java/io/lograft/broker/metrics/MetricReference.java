@@ -73,8 +73,8 @@ final class MetricReference {
             case QUEUES -> """
                     Queues
 
-                    A queue's metrics come from the leaders of its partitions. After a change of leader they are missing until a
-                    worker or a command uses the queue. The counters are stored with the queue, and start again when it is reset.""";
+                    A queue's metrics come from the leaders of its partitions. After a change of leader they are missing for a few
+                    seconds. The counters are stored with the queue, and start again when it is reset.""";
             case SCHEMAS -> "Schemas\n\nEvery broker has the whole registry. Aggregate its gauges with `max()`.";
             case MIRRORS ->
                 "Mirrors\n\nEach broker reports the partitions that it leads. See [Mirrors](../mirrors/README.md).";
