@@ -61,7 +61,7 @@ final class UpsertRig {
     long produce(int partition, long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers) {
         List<Entry> log = partitions.get(partition);
         log.add(new Entry(partition, log.size(), 0, timestampMs, key, value, headers));
-        return log.size() - 1;
+        return log.getLast().offset();
     }
 
     /**

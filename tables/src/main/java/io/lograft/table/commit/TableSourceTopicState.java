@@ -32,14 +32,12 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
     /** Returns the partitions that have records beyond these positions, or whose ends are unknown. */
     public Set<Integer> unfinishedAt(Map<Integer, TableSourceOffset> marks) {
         return IntStream.range(0, partitionCount)
-                .filter(partition -> !(logs.get(partition) instanceof Log log)
-                        || log.gaps()
-                                        .countBetween(
-                                                marks.getOrDefault(partition, TableSourceOffset.at(0))
-                                                        .offset(),
-                                                log.end())
-                                > 0)
+                .filter(partition -> !hasReachedEnd(logs.get(partition), marks.get(partition)))
                 .boxed()
                 .collect(Collectors.toSet());
+    }
+
+    private static boolean hasReachedEnd(Log log, TableSourceOffset mark) {
+        return log != null && log.gaps().countBetween(mark == null ? 0 : mark.offset(), log.end()) == 0;
     }
 }
