@@ -35,71 +35,73 @@
     <checks.dir>${maven.multiModuleProjectDirectory}/config/checks</checks.dir>
 
     <!-- Everything that we depend on is pinned here and nowhere else. -->
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The generator's executable of 1.85.1 is not published for every platform. -->
-    <grpc.generator.version>1.83.1</grpc.generator.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Generated classes refuse a protobuf that is older than their generator, and applications of the SDK may have 4.36. -->
+    <protobuf.generator.version>4.36.2</protobuf.generator.version>
     <!-- Eclipse's compiler, for the generated classes, and its adapter. Maven 3.8 cannot load the newest adapters. -->
-    <ecj.version>3.46.0</ecj.version>
+    <ecj.version>3.47.0</ecj.version>
     <ecj.adapter.version>2.13.0</ecj.adapter.version>
+    <!-- The jar ratis-metrics-default is not published for 3.3.1. -->
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
-    <aws.version>2.59.7</aws.version>
-    <azure.blob.version>12.35.0</azure.blob.version>
+    <aws.version>2.61.10</aws.version>
+    <azure.blob.version>12.37.3</azure.blob.version>
     <!-- The AWS SDK's, which also sends the requests to Azure. -->
-    <httpclient.version>5.6.4</httpclient.version>
+    <httpclient.version>5.7</httpclient.version>
     <avro.version>1.12.2</avro.version>
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
-    <jackson.version>2.22.4</jackson.version>
-    <jackson.annotations.version>2.22</jackson.annotations.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson.annotations.version>2.23</jackson.annotations.version>
     <!-- For the worker of "table run" alone. Iceberg brings Parquet, which does not load without a few jars of Hadoop. -->
     <iceberg.version>1.12.0</iceberg.version>
     <parquet.version>1.17.1</parquet.version>
     <hadoop.version>3.5.0</hadoop.version>
-    <hadoop.guava.version>1.5.0</hadoop.guava.version>
-    <woodstox.version>7.3.0</woodstox.version>
+    <hadoop.guava.version>1.6.0</hadoop.guava.version>
+    <woodstox.version>7.4.0</woodstox.version>
     <commons-collections.version>4.6.0</commons-collections.version>
+    <!-- The newest for Jackson 2, which Avro and Iceberg need. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <!-- The files of "apply". Its nodes keep their line and their text, so "no" and "1.10" stay what was typed. -->
     <snakeyaml.version>3.2</snakeyaml.version>
     <!-- Optional in the SDK: only LograftTracing loads it. -->
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <progressbar.version>0.10.1</progressbar.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Its BOM also sets the codecs that gRPC brings, and the tcnative that this Netty is built with. -->
-    <netty.version>4.2.21.Final</netty.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <lz4.version>1.14.0</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <!-- Topic patterns come from clients: RE2 takes linear time, which java.util.regex does not. -->
-    <re2j.version>1.8</re2j.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <re2j.version>1.9</re2j.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <junit.version>5.14.4</junit.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <!-- Coverage-guided fuzzing; in the profile "fuzz" of the broker only. -->
     <jazzer.version>0.30.0</jazzer.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- The integration tests of Kafka's clients are not published for 4.4. -->
     <kafka.client.tests.version>4.3.1</kafka.client.tests.version>
     <!-- Kafka's own tests use these two, ours do not. -->
-    <mockito.version>5.20.0</mockito.version>
-    <log4j.version>2.25.4</log4j.version>
+    <mockito.version>5.25.0</mockito.version>
+    <log4j.version>2.26.1</log4j.version>
     <!-- What the SDK is tested beside: Netty and Micrometer as Spring Boot 3.4 manages them, and protobuf 3. -->
     <application.netty.version>4.1.118.Final</application.netty.version>
     <application.micrometer.version>1.14.4</application.micrometer.version>
@@ -220,7 +222,7 @@
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-kafka</artifactId><version>${testcontainers.version}</version></dependency>
@@ -246,17 +248,17 @@
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -277,7 +279,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <?m2e ignore?>
@@ -305,6 +307,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <!-- The newest that runs in Debian's Maven 3.8. -->
         <version>3.6.1</version>
         <configuration>
           <argLine>${test.jvm.flags} ${test.compiler.flags} ${test.extra.flags}</argLine>
@@ -367,8 +370,9 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- UnnamedVariable is off: the formatter cannot read the syntax that it asks for. -->
+                <!-- MixedMutabilityReturnType objects to an early "return List.of()", and asks for the types of Guava. -->
                 <!-- Futures are handled by callbacks here; the futures that whenComplete and the like return are of no use. -->
-                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -XepExcludedPaths:.*/target/generated-sources/.*</arg>
                 <!-- .mvn/jvm.config has the same for a compiler that runs within Maven. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -389,7 +393,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>
@@ -437,7 +441,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.4.0</version>
             <executions>
               <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
             </executions>
@@ -471,7 +475,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
           </plugin>
         </plugins>
       </build>

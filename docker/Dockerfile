@@ -7,7 +7,7 @@
 #   docker build -f docker/Dockerfile -t lograft/broker --target prebuilt --build-arg BASE=eclipse-temurin:25-jre .
 
 # Has a JDK 25 at JAVA_HOME, Maven and bash.
-ARG BUILDER=maven:3.9-eclipse-temurin-25
+ARG BUILDER=maven:3.10-eclipse-temurin-25
 # Has glibc, libstdc++, and a shell with the usual commands. Testcontainers' modules for Kafka, "nc -z" and cub need bash.
 ARG BASE=debian:13-slim
 # "off" leaves out the start-up caches.

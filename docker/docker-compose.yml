@@ -63,7 +63,7 @@ services:
       context: ..
       dockerfile: docker/Dockerfile
       args:
-        BUILDER: ${BUILDER_IMAGE:-maven:3.9-eclipse-temurin-25}
+        BUILDER: ${BUILDER_IMAGE:-maven:3.10-eclipse-temurin-25}
         BASE: ${BASE_IMAGE:-debian:13-slim}
         LOGRAFT_AOT: ${LOGRAFT_AOT:-on}
         MAVEN_SETTINGS: ${MAVEN_SETTINGS:-}

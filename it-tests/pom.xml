@@ -29,8 +29,8 @@
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-testing</artifactId><version>${opentelemetry.version}</version><scope>test</scope></dependency>
     <!-- The databases of the manual's programs, and of the shop. -->
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.13</version><scope>test</scope></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version><scope>test</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.6.260</version><scope>test</scope></dependency>
     <!-- Has Maven copy S3Proxy to target/s3proxy before the tests run, and puts nothing on their class path. -->
     <dependency>
       <groupId>io.lograft</groupId><artifactId>lograft-s3proxy</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

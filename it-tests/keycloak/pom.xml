@@ -15,14 +15,14 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>server</id><phase>package</phase><goals><goal>unpack</goal></goals>
             <configuration>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.keycloak</groupId><artifactId>keycloak-quarkus-dist</artifactId><version>26.7.3</version><type>tar.gz</type>
+                  <groupId>org.keycloak</groupId><artifactId>keycloak-quarkus-dist</artifactId><version>26.8.4</version><type>tar.gz</type>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                       <pattern>^keycloak-[^/]+/</pattern><replacement>./</replacement>

@@ -162,13 +162,13 @@ final class JsonRecordScanner {
     }
 
     private void inString(int next) throws JsonSyntaxException {
-        if (next == '"') {
-            expected = isInName ? Expected.COLON : Expected.COMMA_OR_END;
-        } else if (next == '\\') {
-            expected = Expected.ESCAPE;
-        } else if (next == '\n') {
-            throw mistake("the line ends inside a string; close it with \", or write \\n for a line break");
-        }
+        expected = switch (next) {
+            case '"' -> isInName ? Expected.COLON : Expected.COMMA_OR_END;
+            case '\\' -> Expected.ESCAPE;
+            case '\n' ->
+                throw mistake("the line ends inside a string; close it with \", or write \\n for a line break");
+            default -> expected;
+        };
     }
 
     private void inEscape(int next) throws JsonSyntaxException {

@@ -103,10 +103,6 @@ public final class ExampleClients {
     }
 
     private static String[] jvm(String classPath, String heap, String mainClass) {
-        // The file connectors of 4.3 ask for their version through a class that the client of 4.4 has moved.
-        String forConnectors = mainClass.startsWith("org.apache.kafka.connect.")
-                ? File.pathSeparator + JAVA.resolve("clients/kafka-clients-4.3.1.jar")
-                : "";
         return new String[] {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:+UseSerialGC",
@@ -116,7 +112,7 @@ public final class ExampleClients {
             "--enable-native-access=ALL-UNNAMED",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-cp",
-            classPath + forConnectors,
+            classPath,
             mainClass
         };
     }
