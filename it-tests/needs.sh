@@ -31,7 +31,6 @@ build_last_release() {
 
 # Debian's names of what the tests use and this machine lacks.
 missing_packages() {
-  type -P npm > /dev/null && type -P node > /dev/null || echo nodejs npm
   type -P ip > /dev/null && type -P tc > /dev/null || echo iproute2
   type -P iptables > /dev/null || echo iptables
   type -P cc > /dev/null || echo gcc libc6-dev
@@ -161,10 +160,8 @@ install_azurite() {
   (cd target/azurite && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error > /dev/null)
 }
 
-# npm writes this file last. Azurite asks for Node 22, and runs on 20.
-has_azurite() {
-  [[ -f target/azurite/node_modules/.package-lock.json ]] && (($(node -p 'parseInt(process.versions.node).toString()') >= 20))
-}
+# npm writes this file last.
+has_azurite() { [[ -f target/azurite/node_modules/.package-lock.json ]]; }
 
 # A reader of Iceberg tables that shares no code with their writer.
 install_pyiceberg() {
@@ -232,8 +229,8 @@ has_opentelemetry() { [[ -x target/opentelemetry/bin/python ]] || examples/pytho
 
 # Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
 need_node() {
-  if ! type -P npm > /dev/null || ! type -P node > /dev/null; then
-    echo "error: the tests need Node 18 or later with npm; install it" >&2
+  if ! type -P npm node > /dev/null || (($(node -p 'parseInt(process.versions.node).toString()') < 26)); then
+    echo "error: the tests need Node.js 26 or later with npm; install it" >&2
     exit 1
   fi
 }
@@ -269,7 +266,6 @@ tags_to_leave_out() {
   local tags=none program
   hosts_are_possible ||
     leave_out root 'tests of network faults, of a full disk and of the default ports. They need root, network namespaces, iproute2 and iptables.'
-  (($(node -p 'parseInt(process.versions.node).toString()') >= 20)) || leave_out chromium 'the tests of the console. They need Node 20 or later.'
   for program in chromium prometheus; do
     type -P "$program" > /dev/null || leave_out "$program" "the tests that need $program."
   done
@@ -278,7 +274,6 @@ tags_to_leave_out() {
   { has_kdc && type -P kinit > /dev/null; } || leave_out kerberos "the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user."
   has_locales || leave_out locales "the tests in other locales. They need Debian's packages locales and libc-l10n."
   type -P weed > /dev/null || leave_out seaweedfs 'the tests against SeaweedFS. They need its program weed, or micromamba.'
-  has_azurite || leave_out azurite 'the tests against Azurite. They need Node 20 or later.'
   has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
   has_postgresql || leave_out postgresql "the tests with PostgreSQL. They need Debian's packages postgresql and python3-psycopg."
   has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'

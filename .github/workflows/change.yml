@@ -29,7 +29,7 @@ jobs:
           java-version: 25
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       # bin/test installs Helm and grpcurl with it.
       - uses: mamba-org/setup-micromamba@v3
         with:

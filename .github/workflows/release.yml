@@ -27,7 +27,7 @@ jobs:
           java-version: 25
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: sudo .ci/install
       # "make release" names the parts of the whole suite that have no record for this tree.
       - uses: actions/download-artifact@v7

@@ -37,7 +37,7 @@ export default defineConfig(
       "@typescript-eslint/no-unsafe-member-access": "off",
       "@typescript-eslint/no-unsafe-return": "off",
       "@typescript-eslint/no-require-imports": "off",
-      // The types of Node.js 18 declare the functions of node:path as methods.
+      // Tests take apart objects whose functions do not use `this`.
       "@typescript-eslint/unbound-method": "off",
       // A program may leave a failure of its signal handler to Node.js, which then ends it.
       "@typescript-eslint/no-misused-promises": ["error", { checksVoidReturn: { arguments: false } }],

@@ -7,7 +7,7 @@ const { beforeEach, test } = require("node:test");
 const { context, propagation, SpanKind, SpanStatusCode, trace } = require("@opentelemetry/api");
 const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
 const { W3CTraceContextPropagator } = require("@opentelemetry/core");
-const { BasicTracerProvider } = require("@opentelemetry/sdk-trace-base");
+const { TracerProvider } = require("@opentelemetry/sdk-trace");
 const { Cluster } = require("../dist/cluster");
 const { LograftError } = require("../dist/errors");
 const { Retry } = require("../dist/worker");
@@ -23,7 +23,7 @@ const processor = { onStart() {}, onEnd: (span) => ended.push(span) };
 const propagator = new W3CTraceContextPropagator();
 context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
 propagation.setGlobalPropagator(propagator);
-trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [processor] }));
+trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [processor] }));
 beforeEach(() => ended.splice(0));
 
 const named = (name) => ended.filter((span) => span.name === name);

@@ -20,7 +20,7 @@ const TABS = { topic: "Overview", records: "Records", "topic-settings": "Setting
 
 /**
  * The name, buttons and tabs that all pages of a topic begin with.
- * @param {keyof TABS} page @param {Params} params @param {AbortSignal} left @param {number} [pauseMs]
+ * @param {keyof typeof TABS} page @param {Params} params @param {AbortSignal} left @param {number} [pauseMs]
  */
 export function topicFrame(page, params, left, pauseMs) {
   const { failure, part } = feed("topic", { topic: params.topic, page: params.page ?? "" }, left, pauseMs);
