@@ -51,7 +51,7 @@
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
     <aws.version>2.61.10</aws.version>
     <azure.blob.version>12.37.3</azure.blob.version>
-    <!-- The AWS SDK's, which also sends the requests to Azure. -->
+    <!-- Sends the requests of the AWS SDK, and those to Azure. -->
     <httpclient.version>5.7</httpclient.version>
     <avro.version>1.12.2</avro.version>
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
@@ -66,8 +66,9 @@
     <commons-collections.version>4.6.0</commons-collections.version>
     <!-- The newest for Jackson 2, which Avro and Iceberg need. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
-    <gson.version>2.15.0</gson.version>
+    <!-- grpc-core brings it anyway; the console and the command line write JSON with it.
+         The strict mode of 2.15 refuses half of a surrogate pair, which registered schemas may have. -->
+    <gson.version>2.14.0</gson.version>
     <!-- The files of "apply". Its nodes keep their line and their text, so "no" and "1.10" stay what was typed. -->
     <snakeyaml.version>3.2</snakeyaml.version>
     <!-- Optional in the SDK: only LograftTracing loads it. -->

@@ -4,6 +4,7 @@ import io.lograft.broker.remote.cloud.CloudCallLimits;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.hc.client5.http.impl.routing.DefaultRoutePlanner;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -37,6 +38,8 @@ final class AwsClients {
 
     static SdkHttpClient http(Optional<String> proxy) {
         return Apache5HttpClient.builder()
+                // Without a planner, HttpClient would use the proxy in Java's properties.
+                .httpRoutePlanner(proxy.isPresent() ? null : new DefaultRoutePlanner(null))
                 .maxConnections(CloudCallLimits.CONNECTIONS_MAX)
                 .connectionTimeout(CloudCallLimits.CONNECT_MAX)
                 .socketTimeout(CloudCallLimits.CALL_MAX)

@@ -143,7 +143,7 @@ final class ProtobufPropertiesTest extends SchemaProperties<FileDescriptor> {
         return files;
     }
 
-    /** It is in Maven's repository, beside the library of the same version. */
+    /** The build has put it into Maven's repository, beside the library. */
     private Path protoc() throws Exception {
         Path version = Path.of(Message.class
                         .getProtectionDomain()
@@ -153,10 +153,10 @@ final class ProtobufPropertiesTest extends SchemaProperties<FileDescriptor> {
                 .getParent();
         Path copy = directory.resolve("protoc");
         try (Stream<Path> files =
-                Files.list(version.getParent().resolveSibling("protoc").resolve(version.getFileName()))) {
+                Files.walk(version.getParent().resolveSibling("protoc"))) {
             Files.copy(
                     files.filter(file -> file.toString().endsWith(".exe"))
-                            .findFirst()
+                            .max(Path::compareTo)
                             .orElseThrow(),
                     copy,
                     StandardCopyOption.REPLACE_EXISTING);
