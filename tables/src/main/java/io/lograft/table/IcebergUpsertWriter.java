@@ -12,6 +12,7 @@ import io.lograft.table.upsert.InvalidRecordException;
 import io.lograft.table.upsert.NewestChanges;
 import io.lograft.table.upsert.RowChange;
 import io.lograft.table.upsert.StoredRow;
+import io.lograft.table.upsert.UpsertSourceChecker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -48,7 +49,9 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private final Instant now;
     private final UpsertTableState state;
     private final IcebergRowWriter writer;
+    private final UpsertSourceChecker source;
     private final RowChangeReader reader;
+    private final SkippedRecords skipped = new SkippedRecords();
 
     private final Deque<Entry> batch = new ArrayDeque<>();
     private final IdentityHashMap<Entry, Pending> pendingOfBatch = new IdentityHashMap<>();
@@ -57,8 +60,6 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private List<Entry> records;
     private NewestChanges changes;
     private IcebergRowDelta delta;
-    private int skippedCount;
-    private String firstSkipped;
 
     /** The topic's state is from after the round's records were read. */
     IcebergUpsertWriter(
@@ -74,7 +75,8 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         this.now = now;
         state = table.position().upsert().orElseThrow();
         writer = new IcebergRowWriter(table, decoder, now);
-        reader = new RowChangeReader(decoder, writer.rows(), state.keyForm());
+        source = new UpsertSourceChecker(state.source());
+        reader = new RowChangeReader(decoder, writer.rows(), source);
     }
 
     @Override
@@ -95,8 +97,8 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         long errorRows = Math.max(
                 writer.errorRows() - delta.deletedErrorRows(), -offsets.to().errorRows());
         TableCommitOffsets all = offsets.plusErrorRows(errorRows)
-                .with(new UpsertTableState(delta.rowCount(), reader.keyForm(), changes.newestTruncation()))
-                .plusNotes(notes());
+                .with(new UpsertTableState(delta.rowCount(), source.source(), changes.newestTruncation()))
+                .plusNotes(skipped.notes());
         IcebergRowDelta files = delta;
         return new Written(all, commitTime -> files.commit(all, commitTime));
     }
@@ -110,22 +112,17 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
             } catch (InvalidRecordException invalid) {
                 String text = "offset " + record.offset() + " of partition " + record.partition() + ": "
                         + invalid.getMessage();
+                if (!invalid.isSkippable()) {
+                    throw InvalidRecordException.ofWrongOption("--upsert cannot use " + text);
+                }
                 if (!skipsInvalid) {
                     throw new InvalidRecordException(
                             "--upsert cannot use " + text + "; --skip-invalid continues without such records");
                 }
-                firstSkipped = skippedCount++ == 0 ? text : firstSkipped;
+                skipped.add(record, text);
             }
         }
         return all;
-    }
-
-    private List<String> notes() {
-        if (skippedCount == 0) {
-            return List.of();
-        }
-        String others = skippedCount == 1 ? "" : skippedCount + " invalid records, first ";
-        return List.of("skipped " + others + firstSkipped.replaceAll("\\R", " "));
     }
 
     private void writeRows() throws IOException {

@@ -4,6 +4,7 @@ import io.lograft.record.RecordHeader;
 import io.lograft.table.IcebergCommitRecordBuffer.Entry;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.ChangeOrder;
+import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.upsert.DebeziumEnvelope;
@@ -12,6 +13,7 @@ import io.lograft.table.upsert.InvalidRecordException;
 import io.lograft.table.upsert.RowChange;
 import io.lograft.table.upsert.RowKey;
 import io.lograft.table.upsert.UnavailableValue;
+import io.lograft.table.upsert.UpsertSourceChecker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,21 +25,17 @@ import org.apache.iceberg.types.Types;
 /** Decodes the records of one round into the changes that they make to a table with one row for each key. */
 final class RowChangeReader {
     /** What a value says. The row is null unless the kind is an upsert. */
-    private record Meaning(RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, boolean isOfDebezium) {}
+    private record Meaning(
+            RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, boolean isOfDebezium, String sourceTable) {}
 
     private final TableRecordDecoder decoder;
     private final IcebergRowBuilder rows;
-    private Optional<String> keyForm;
+    private final UpsertSourceChecker source;
 
-    /** The form is that of the table's keys. The first key of a new table sets it. */
-    RowChangeReader(TableRecordDecoder decoder, IcebergRowBuilder rows, Optional<String> keyForm) {
+    RowChangeReader(TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source) {
         this.decoder = decoder;
         this.rows = rows;
-        this.keyForm = keyForm;
-    }
-
-    Optional<String> keyForm() {
-        return keyForm;
+        this.source = source;
     }
 
     /**
@@ -49,12 +47,14 @@ final class RowChangeReader {
         Meaning meaning = meaningOf(record);
         ChangeOrder order = new ChangeOrder(record.partition(), meaning.timeUs());
         if (meaning.kind() == RowChange.Kind.TRUNCATE) {
-            return RowChange.of(index, meaning.kind(), order, null);
+            source.checkTruncationOf(meaning.sourceTable());
+            return RowChange.truncation(index, order);
         }
         ByteBuffer key = keyOf(record, meaning);
         List<Integer> leftOut = meaning.row() == null ? List.of() : leftOutOf(rows.rowOf(record, meaning.row()));
         ByteBuffer formerKey = leftOut.isEmpty() ? key : formerKeyOf(record).orElse(key);
-        return new RowChange(index, meaning.kind(), order, key, formerKey, leftOut);
+        return new RowChange(
+                index, meaning.kind(), order, key, formerKey, leftOut, source.noteChangeIn(meaning.sourceTable()));
     }
 
     /** Returns the row of an upsert. It still has placeholders for the values that the record leaves out. */
@@ -68,12 +68,12 @@ final class RowChangeReader {
     private Meaning meaningOf(Entry record) throws IOException {
         long timeUs = record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
         if (record.value() == null) {
-            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, false);
+            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, false, "");
         }
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
         if (envelope.isEmpty()) {
-            return new Meaning(RowChange.Kind.UPSERT, timeUs, value, false);
+            return new Meaning(RowChange.Kind.UPSERT, timeUs, value, false, "");
         }
         RowChange.Kind kind = envelope.get().kind();
         return new Meaning(
@@ -83,7 +83,8 @@ final class RowChangeReader {
                         ? new DecodingOutcome.Decoded(
                                 value.schemaId(), envelope.get().after())
                         : null,
-                true);
+                true,
+                envelope.get().table());
     }
 
     private static DecodingOutcome.Decoded decoded(String part, DecodingOutcome outcome) throws InvalidRecordException {
@@ -100,21 +101,27 @@ final class RowChangeReader {
             throw new InvalidRecordException(
                     "it has no key; a table from Debezium needs a primary key, or message.key.columns");
         }
-        Optional<DecodingOutcome> outcome = decoder.decodeKey(record.key(), record.headers());
+        if (source.hasKeysWithSchema() && decoder.ignoresKeySchemas()) {
+            throw InvalidRecordException.ofWrongOption(
+                    "the table compares its keys by their schema; continue without --key bytes");
+        }
+        Optional<DecodingOutcome> outcome = decodeKey(record.key(), record.headers());
         if (outcome.isEmpty() && seemsToNameSchema(record, meaning)) {
-            throw new InvalidRecordException(
+            throw InvalidRecordException.ofWrongOption(
                     "its key begins with a schema id, but the registry shows no subject for the"
                             + " topic's keys; give --key schema, or --key bytes if the keys have none");
         }
-        RowKey key = outcome.isEmpty()
-                ? RowKey.ofBytes(record.key())
-                : RowKey.of(decoded("key", outcome.get()).row());
-        keyForm = keyForm.or(() -> Optional.of(key.form()));
-        if (!keyForm.get().equals(key.form())) {
-            throw new InvalidRecordException("its key is " + key.form() + ", but the earlier keys are " + keyForm.get()
-                    + "; if the primary key has changed, write a new table from a new topic");
-        }
+        DecodedTableRow values =
+                outcome.isEmpty() ? null : decoded("key", outcome.get()).row();
+        RowKey key = values == null ? RowKey.ofBytes(record.key()) : RowKey.of(values);
+        source.checkKey(key, values == null ? "" : values.typeName());
         return key.bytes();
+    }
+
+    /** Once the table's keys have had a schema, a schema id is trusted although the subject is gone. */
+    private Optional<DecodingOutcome> decodeKey(byte[] key, List<RecordHeader> headers) throws IOException {
+        Optional<DecodingOutcome> outcome = decoder.decodeKey(key, headers);
+        return outcome.isEmpty() && source.hasKeysWithSchema() ? decoder.decodeKeyOnTrial(key, headers) : outcome;
     }
 
     /** Compared as bytes, such a key would get a second row as soon as its schema has another id. */
@@ -145,10 +152,10 @@ final class RowChangeReader {
         if (header.isEmpty()) {
             return Optional.empty();
         }
-        if (!(decoder.decodeKey(record.key(), record.headers()).orElse(null) instanceof DecodingOutcome.Decoded key)) {
+        if (!(decodeKey(record.key(), record.headers()).orElse(null) instanceof DecodingOutcome.Decoded key)) {
             return Optional.of(RowKey.ofBytes(header.get()).bytes());
         }
-        if (decoder.decodeKey(header.get(), List.of()).orElse(null) instanceof DecodingOutcome.Decoded former) {
+        if (decodeKey(header.get(), List.of()).orElse(null) instanceof DecodingOutcome.Decoded former) {
             return Optional.of(RowKey.of(former.row()).bytes());
         }
         return HeaderKeyParser.parse(header.get(), key.row().shape()).map(RowKey::bytes);

@@ -37,7 +37,8 @@ final class TableCatchUpTracker {
 
     private void checkEnds(TableSourceTopicState topic, Map<Integer, TableSourceOffset> stored) {
         if (ends != null) {
-            ends.update(topic);
+            // An open transaction may hold an older record of a deleted key.
+            ends.update(topic.afterOpenTransactions());
             if (ends.left(stored) == 0) {
                 caughtUpTo = timeOfEnds;
                 ends = null;

@@ -78,7 +78,11 @@ final class TableSourceTopicReader implements AutoCloseable {
                     .ifPresent(log -> logs.put(
                             partition.number(),
                             new TableSourceTopicState.Log(
-                                    log.logStart(), log.lastStableOffset(), log.gaps(), partition.lastUncleanEpoch())));
+                                    log.logStart(),
+                                    log.lastStableOffset(),
+                                    log.highWatermark(),
+                                    log.gaps(),
+                                    partition.lastUncleanEpoch())));
         }
         return new TableSourceTopicState(
                 new TableSourceTopicId(clusterId, described.id().toString()),

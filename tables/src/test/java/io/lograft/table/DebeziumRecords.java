@@ -28,6 +28,10 @@ final class DebeziumRecords {
 
     /** The row after the change is JSON, and may be null. */
     static byte[] change(String columns, String operation, String after, long timeUs) {
+        return changeIn("customers", columns, operation, after, timeUs);
+    }
+
+    static byte[] changeIn(String table, String columns, String operation, String after, long timeUs) {
         return connectJson(
                 String.join(
                         ",",
@@ -37,8 +41,8 @@ final class DebeziumRecords {
                         field("op", "string"),
                         field("ts_ms", "int64"),
                         field("ts_us", "int64")),
-                "{'after':" + after + ",'op':'" + operation + "','ts_ms':" + timeUs / 1_000 + ",'ts_us':" + timeUs
-                        + "}");
+                "{'source':{'table':'" + table + "'},'after':" + after + ",'op':'" + operation + "','ts_ms':"
+                        + timeUs / 1_000 + ",'ts_us':" + timeUs + "}");
     }
 
     static List<RecordHeader> formerKey(long id) {

@@ -38,6 +38,7 @@ final class TableRig {
     Optional<String> subject = Optional.empty();
     Optional<Integer> subjectVersion = Optional.empty();
     ValueFormat valueFormat = ValueFormat.AUTO;
+    KeyFormat keyFormat = KeyFormat.AUTO;
     boolean acceptsUndecoded;
     boolean skipsInvalid;
     boolean hasKeySubject;
@@ -122,7 +123,7 @@ final class TableRig {
                 "orders",
                 subject,
                 new IcebergDecodingParameters(
-                        valueFormat, KeyFormat.AUTO, subjectVersion, acceptsUndecoded, false, skipsInvalid));
+                        valueFormat, keyFormat, subjectVersion, acceptsUndecoded, false, skipsInvalid));
     }
 
     private String answer(String path) throws IOException {

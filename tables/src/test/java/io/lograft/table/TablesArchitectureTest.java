@@ -43,6 +43,7 @@ final class TablesArchitectureTest {
                     "org.apache.iceberg.data",
                     "org.apache.iceberg.types",
                     "java.lang..",
+                    "java.time..",
                     "java.util..");
 
     @ArchTest

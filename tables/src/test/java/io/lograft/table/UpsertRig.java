@@ -37,6 +37,7 @@ final class UpsertRig {
 
     private final List<List<Entry>> partitions = new ArrayList<>();
     private final TableCatchUpTracker catchUp = new TableCatchUpTracker();
+    private final Map<Integer, Integer> openTransactions = new HashMap<>();
     private Instant now = TestLake.NOW;
 
     UpsertRig(int partitionCount) {
@@ -57,6 +58,15 @@ final class UpsertRig {
         return partitions.size();
     }
 
+    /** The partition's next records cannot be read until {@link #commitTransactions}. */
+    void beginTransaction(int partition) {
+        openTransactions.put(partition, partitions.get(partition).size());
+    }
+
+    void commitTransactions() {
+        openTransactions.clear();
+    }
+
     /** Returns the record's offset. */
     long produce(int partition, long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers) {
         List<Entry> log = partitions.get(partition);
@@ -73,7 +83,8 @@ final class UpsertRig {
         now = now.plusSeconds(1);
         Map<Integer, TableSourceTopicState.Log> logs = new HashMap<>();
         for (List<Entry> log : partitions) {
-            logs.put(logs.size(), new TableSourceTopicState.Log(0, log.size(), new OffsetGaps(List.of()), -1));
+            long end = openTransactions.getOrDefault(logs.size(), log.size());
+            logs.put(logs.size(), new TableSourceTopicState.Log(0, end, log.size(), OffsetGaps.NONE, -1));
         }
         TableSourceTopicState topic = new TableSourceTopicState(TestLake.ORIGIN, logs.size(), logs);
         IcebergTable table = setup.lake.load();
@@ -88,6 +99,7 @@ final class UpsertRig {
         // The last partition comes first, as it has the newer records of keys that have moved there.
         for (int partition = partitions.size() - 1; partition >= 0; partition--) {
             partitions.get(partition).stream()
+                    .limit(logs.get(partition).end())
                     .skip(start.get(partition).offset())
                     .limit(recordsMax.applyAsInt(partition))
                     .forEach(record -> {

@@ -8,6 +8,9 @@ import static io.lograft.table.DebeziumRecords.row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
+import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
 import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.TestLake;
 import io.lograft.table.upsert.InvalidRecordException;
@@ -114,6 +117,58 @@ class UpsertTableTest {
         assertThatThrownBy(rig::commit).hasMessageContaining("give --key schema, or --key bytes");
     }
 
+    @Test
+    void aWrongOptionForTheKeysSkipsNothing() throws Exception {
+        rig.setup.skipsInvalid = true;
+        byte[] value = rig.setup.avroFields("{'name':'id','type':'int'}").encoded("{'id':1}");
+        produce(0, value, value);
+        assertThatThrownBy(rig::commit).hasMessageEndingWith("give --key schema, or --key bytes if the keys have none");
+
+        rig.setup.keyFormat = KeyFormat.SCHEMA;
+        assertThat(rig.rows()).containsExactly("id=1");
+        produce(0, value, null);
+        rig.setup.keyFormat = KeyFormat.BYTES;
+        assertThatThrownBy(rig::commit).hasMessageEndingWith("continue without --key bytes");
+
+        rig.setup.keyFormat = KeyFormat.AUTO;
+        assertThat(rig.rows()).as("the table knows that its keys have a schema").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            AVRO     | {'type':'record','name':'%s','namespace':'%s','fields':[{'name':'id','type':'int'}]}
+            PROTOBUF | syntax = 'proto3'; package %2$s; message %1$s { int32 id = 1; }
+            """)
+    void keysOfTwoTypesWithTheSameFieldsStopTheTable(SchemaFormat format, String schema) throws Exception {
+        rig.setup.hasKeySubject = true;
+        rig.setup.valueFormat = ValueFormat.TEXT;
+        produce(0, rig.setup.schema(format, schema.formatted("User", "shop")).encoded("{'id':1}"), bytes("a"));
+        produce(0, rig.setup.schema(format, schema.formatted("User", "store")).encoded("{'id':1}"), bytes("b"));
+        assertThat(rig.rows()).containsExactly("value=b");
+        produce(0, rig.setup.schema(format, schema.formatted("Order", "store")).encoded("{'id':1}"), bytes("c"));
+
+        assertThatThrownBy(rig::commit)
+                .hasMessageContainingAll("its key has the type Order, but the earlier keys have User", "--key bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            JSON     | {'type':'object','properties':{'at':{'type':'string','format':'date-time'}}} | '1969-12-31T23:59:59.999999%dZ' | 1969-12-31T23:59:59.999999Z
+            PROTOBUF | syntax = 'proto3'; import 'google/protobuf/timestamp.proto'; message K { google.protobuf.Timestamp at = 1; } | '1969-12-31T23:59:59.999999%d00Z' | 1969-12-31T23:59:59.999999Z
+            AVRO     | {'type':'record','name':'K','fields':[{'name':'at','type':{'type':'long','connect.name':'io.debezium.time.NanoTimestamp'}}]} | -%d | 1969-12-31T23:59:59.999999
+            """)
+    void keysStayApartThatDifferByLessThanAMicrosecond(SchemaFormat format, String schema, String time, String shown)
+            throws Exception {
+        rig.setup.hasKeySubject = true;
+        rig.setup.schema(format, schema);
+        for (int digit : new int[] {1, 2, 1}) {
+            byte[] record = rig.setup.encoded("{'at':" + time.formatted(digit) + "}");
+            produce(0, record, record);
+        }
+
+        assertThat(rig.rows()).containsExactly("at=" + shown, "at=" + shown);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'type':'string'                                    | 'long'  | '__debezium_unavailable_value'               | long
@@ -177,6 +232,56 @@ class UpsertTableTest {
     }
 
     @Test
+    void aDeletedKeyStaysDeletedWhileAnOpenTransactionHasItsOlderRecord() throws Exception {
+        rig.beginTransaction(0);
+        change(0, "c", 1, row(1, "ada", "x"));
+        change(1, "d", 1, null);
+        for (int round = 0; round < 3; round++) {
+            rig.commit();
+            rig.maintain();
+        }
+        rig.commitTransactions();
+
+        assertThat(rig.rows()).isEmpty();
+    }
+
+    private void changeIn(String table, int partition, String operation, long id) {
+        boolean hasRow = !operation.equals("t");
+        produce(
+                partition,
+                hasRow ? DebeziumRecords.key("int32", id) : null,
+                DebeziumRecords.changeIn(
+                        table, COLUMNS, operation, hasRow ? row(id, table, "x") : null, (timeMs + 1) * 1_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTruncationStopsATableThatHasRowsOfAnotherSourceTable(boolean hasOwnRows) throws IOException {
+        changeIn("west", 0, "c", 1);
+        if (hasOwnRows) {
+            changeIn("east", 0, "c", 2);
+        }
+        rig.commit();
+        changeIn("east", 0, "t", 0);
+
+        assertThatThrownBy(rig::commit)
+                .hasMessageContaining("it truncates east, but the topic also has the changes of other tables");
+        assertThat(rig.storedRows()).contains("id=1 name=west body=x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTruncationLeavesTheRowsOfAnotherSourceTableThatAreReadAfterIt(boolean isInOneRound) throws IOException {
+        changeIn("east", 1, "c", 1);
+        changeIn("west", 0, "c", 2);
+        changeIn("east", 0, "c", 3);
+        changeIn("east", 1, "t", 0);
+        rig.commitOnly(partition -> isInOneRound || partition == 1);
+
+        assertThat(rig.rows()).containsExactly("id=2 name=west body=x");
+    }
+
+    @Test
     void aTruncationDeletesTheOlderRowsOfAllPartitions() throws IOException {
         change(0, "c", 1, row(1, "stored", "x"));
         rig.commit();
@@ -228,6 +333,18 @@ class UpsertTableTest {
         assertThat(rig.rows()).containsExactly("id=1 name=ada body=y");
         assertThat(lake.table().properties().get("lograft.notes"))
                 .contains("skipped offset 1 of partition 0: " + cause);
+    }
+
+    @Test
+    void theNoteOnSkippedRecordsSaysWhereTheyAre() throws IOException {
+        rig.setup.skipsInvalid = true;
+        produce(1, null, null);
+        LongStream.range(0, 100).forEach(count -> produce(0, null, null));
+        rig.commit();
+
+        assertThat(lake.table().properties().get("lograft.notes"))
+                .contains("skipped 101 invalid records, first offset 0 of partition 1: it has no key")
+                .endsWith("; then offsets 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 90 more up to 99 of partition 0");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.lograft.table.column;
 
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
@@ -13,8 +16,14 @@ final class IcebergTypePromotion {
         return TypeUtil.isPromotionAllowed(narrow, wide);
     }
 
-    /** Turns a value of the narrow type into one of the wide type. */
+    /** Turns a decoded value of the narrow type into one for a column of the wide type. */
     static UnaryOperator<Object> conversion(Type wide, Type narrow) {
+        if (wide.typeId() == Type.TypeID.TIMESTAMP) {
+            // A decoded time may have nanoseconds, which Iceberg would round up before 1970.
+            return value -> value instanceof OffsetDateTime time
+                    ? time.truncatedTo(ChronoUnit.MICROS)
+                    : ((LocalDateTime) value).truncatedTo(ChronoUnit.MICROS);
+        }
         if (wide.typeId() == narrow.typeId()) {
             return UnaryOperator.identity();
         }

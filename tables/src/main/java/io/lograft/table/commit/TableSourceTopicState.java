@@ -1,6 +1,7 @@
 package io.lograft.table.commit;
 
 import io.lograft.model.OffsetGaps;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -18,9 +19,23 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
      * A partition's log.
      *
      * @param end the last stable offset
+     * @param highWatermark lies beyond the end while a transaction is open
      * @param lastUncleanEpoch the last leader epoch that may have begun with a loss of records
      */
-    public record Log(long start, long end, OffsetGaps gaps, int lastUncleanEpoch) {}
+    public record Log(long start, long end, long highWatermark, OffsetGaps gaps, int lastUncleanEpoch) {
+        /** Creates a log without an open transaction. */
+        public Log(long start, long end, OffsetGaps gaps, int lastUncleanEpoch) {
+            this(start, end, end, gaps, lastUncleanEpoch);
+        }
+    }
+
+    /** Returns the state that the topic has if its open transactions end now. */
+    public TableSourceTopicState afterOpenTransactions() {
+        Map<Integer, Log> ended = new HashMap<>(logs);
+        ended.replaceAll(
+                (partition, log) -> new Log(log.start(), log.highWatermark(), log.gaps(), log.lastUncleanEpoch()));
+        return new TableSourceTopicState(origin, partitionCount, ended);
+    }
 
     /** The first partition whose leader has not answered. */
     public OptionalInt offlinePartition() {

@@ -1,7 +1,6 @@
 package io.lograft.table.commit;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Optional;
 
@@ -10,17 +9,15 @@ import java.util.Optional;
  * number)","truncation":[0,1799214674000000]}}.
  *
  * @param rows how many rows are not deleted
- * @param keyForm the names and types of the keys' fields; empty before the first key. Keys of another form cannot be
- *     compared with the rows
  * @param truncation the source table's newest {@code TRUNCATE}. Other partitions may still have older changes
  */
-public record UpsertTableState(long rows, Optional<String> keyForm, Optional<ChangeOrder> truncation) {
-    static final UpsertTableState NEW = new UpsertTableState(0, Optional.empty(), Optional.empty());
+public record UpsertTableState(long rows, UpsertSource source, Optional<ChangeOrder> truncation) {
+    static final UpsertTableState NEW = new UpsertTableState(0, UpsertSource.UNKNOWN, Optional.empty());
 
     JsonObject encoded() {
         JsonObject json = new JsonObject();
         json.addProperty("rows", rows);
-        keyForm.ifPresent(form -> json.addProperty("key", form));
+        source.addTo(json);
         truncation.ifPresent(order -> {
             JsonArray pair = new JsonArray();
             pair.add(order.partition());
@@ -33,7 +30,7 @@ public record UpsertTableState(long rows, Optional<String> keyForm, Optional<Cha
     static UpsertTableState decode(JsonObject json) {
         return new UpsertTableState(
                 json.get("rows").getAsLong(),
-                Optional.ofNullable(json.get("key")).map(JsonElement::getAsString),
+                UpsertSource.decode(json),
                 Optional.ofNullable(json.getAsJsonArray("truncation"))
                         .map(pair -> new ChangeOrder(
                                 pair.get(0).getAsInt(), pair.get(1).getAsLong())));

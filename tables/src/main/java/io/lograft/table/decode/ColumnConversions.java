@@ -12,7 +12,6 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.function.Function;
 import org.apache.iceberg.types.Types;
 
@@ -47,12 +46,10 @@ final class ColumnConversions {
         return LocalDate.ofEpochDay(epochDay);
     }
 
-    /** Parses a time with an offset, as in RFC 3339, and drops the nanoseconds. */
+    /** Parses a time with an offset, as in RFC 3339. */
     static OffsetDateTime instant(String text) {
         OffsetDateTime time = OffsetDateTime.parse(text.replace(' ', 'T'));
-        return IcebergTimestamps.instant(time.toEpochSecond(), 1_000_000)
-                .withNano(time.getNano())
-                .truncatedTo(ChronoUnit.MICROS);
+        return IcebergTimestamps.instant(time.toEpochSecond(), 1_000_000).withNano(time.getNano());
     }
 
     /** Returns text, because Spark cannot read a table with a time column. MySQL's times may lie outside the day. */

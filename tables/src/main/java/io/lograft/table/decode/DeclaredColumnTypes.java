@@ -4,6 +4,7 @@ import io.lograft.table.column.TableValueType;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.List;
@@ -52,7 +53,11 @@ final class DeclaredColumnTypes {
             case "io.debezium.time.MicroTimestamp" ->
                 counted(plain, "us", TableValueType.LOCAL_TIMESTAMP, count -> local(count, 1));
             case "io.debezium.time.NanoTimestamp" ->
-                counted(plain, "ns", TableValueType.LOCAL_TIMESTAMP, count -> local(Math.floorDiv(count, 1_000), 1));
+                counted(
+                        plain,
+                        "ns",
+                        TableValueType.LOCAL_TIMESTAMP,
+                        count -> local(0, 1).plusNanos(count));
             case "io.debezium.time.Time", "org.apache.kafka.connect.data.Time" -> timeOfDay(plain, "ms", 1_000_000);
             case "io.debezium.time.MicroTime" -> timeOfDay(plain, "us", 1_000);
             case "io.debezium.time.NanoTime" -> timeOfDay(plain, "ns", 1);
@@ -60,7 +65,7 @@ final class DeclaredColumnTypes {
         };
     }
 
-    private static Object local(long count, long microsEach) {
+    private static LocalDateTime local(long count, long microsEach) {
         return IcebergTimestamps.instant(count, microsEach).toLocalDateTime();
     }
 

@@ -13,4 +13,12 @@ public record DecodedTableRow(TableValueType shape, Object value, String message
     public DecodedTableRow(TableValueType shape, Object value) {
         this(shape, value, null);
     }
+
+    /** Returns the full name of a Protobuf message or an Avro record, and otherwise an empty text. */
+    public String typeName() {
+        if (messageType != null) {
+            return messageType;
+        }
+        return shape instanceof TableValueType.Struct struct ? struct.recordName() : "";
+    }
 }

@@ -95,7 +95,7 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
                 value -> ColumnConversions.orFlawed(
                         (Message) value,
                         time -> IcebergTimestamps.instant((Long) time.getField(seconds), MICROS_PER_SECOND)
-                                .plusNanos((Integer) time.getField(nanos) / 1_000 * 1_000L)));
+                                .plusNanos((Integer) time.getField(nanos))));
     }
 
     private Part json() {

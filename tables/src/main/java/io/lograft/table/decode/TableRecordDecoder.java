@@ -93,6 +93,11 @@ public final class TableRecordDecoder {
         return options.value() != IcebergDecodingParameters.ValueFormat.AUTO;
     }
 
+    /** Returns true with {@code --key bytes}. */
+    public boolean ignoresKeySchemas() {
+        return options.key() == KeyFormat.BYTES;
+    }
+
     /** Notes that the topic has a value that can be decoded, so that the others are no reason to wait. */
     public void acceptUndecoded() {
         acceptsUndecoded = true;
@@ -174,14 +179,14 @@ public final class TableRecordDecoder {
     /** Decodes a key whose schema id {@link #decodeKey} has not trusted. Returns empty with {@code --key bytes}. */
     public Optional<DecodingOutcome> decodeKeyOnTrial(byte[] key, List<RecordHeader> headers) throws IOException {
         Optional<SchemaEnvelope> named = SchemaEnvelope.of(KeyOrValue.KEY, ByteBuffer.wrap(key), headers);
-        return named.isEmpty() || options.key() == KeyFormat.BYTES
+        return named.isEmpty() || ignoresKeySchemas()
                 ? Optional.empty()
                 : Optional.of(keysById.decode(named.get(), headers));
     }
 
     /** Returns empty for a key that has no schema. */
     public Optional<DecodingOutcome> decodeKey(byte[] key, List<RecordHeader> headers) throws IOException {
-        if (key == null || options.key() == KeyFormat.BYTES) {
+        if (key == null || ignoresKeySchemas()) {
             return Optional.empty();
         }
         Optional<SchemaEnvelope> named = SchemaEnvelope.of(KeyOrValue.KEY, ByteBuffer.wrap(key), headers);

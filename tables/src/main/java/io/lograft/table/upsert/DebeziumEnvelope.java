@@ -3,18 +3,23 @@ package io.lograft.table.upsert;
 import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableValueType;
 import io.lograft.table.decode.DecodedTableRow;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A change in a database, as Debezium describes it in a record's value.
  *
+ * @param table the full name of the source table, from which Debezium makes the name of its topic; may be empty
  * @param after the source table's row after the change; its value is null if there is none
  * @param timeUs when the connector captured the change. Before Debezium 2.6 it has only whole milliseconds
  */
-public record DebeziumEnvelope(String operation, DecodedTableRow after, OptionalLong timeUs) {
+public record DebeziumEnvelope(String operation, String table, DecodedTableRow after, OptionalLong timeUs) {
     /** The header of the second of the two changes that an update of the primary key becomes. */
     public static final String FORMER_KEY_HEADER = "__debezium.oldkey";
 
@@ -37,8 +42,26 @@ public record DebeziumEnvelope(String operation, DecodedTableRow after, Optional
                 : field.apply("ts_ms") instanceof Long millis ? OptionalLong.of(millis * 1_000) : OptionalLong.empty();
         return Optional.of(new DebeziumEnvelope(
                 String.valueOf(field.apply("op")),
+                tableIn(struct.fields().get(names.indexOf("source")).shape(), field.apply("source")),
                 new DecodedTableRow(struct.fields().get(names.indexOf("after")).shape(), field.apply("after")),
                 timeUs));
+    }
+
+    private static String tableIn(TableValueType shape, Object source) {
+        if (!(shape instanceof TableValueType.Struct struct && source instanceof Object[] values)) {
+            return "";
+        }
+        Map<String, String> texts = new HashMap<>();
+        for (int index = 0; index < values.length; index++) {
+            if (values[index] instanceof String text) {
+                texts.put(struct.fields().get(index).name(), text);
+            }
+        }
+        // A database with schemas may get another name, while its topics keep theirs.
+        return Stream.of("name", texts.containsKey("schema") ? "schema" : "db", "table")
+                .filter(texts::containsKey)
+                .map(texts::get)
+                .collect(Collectors.joining("."));
     }
 
     public RowChange.Kind kind() throws InvalidRecordException {

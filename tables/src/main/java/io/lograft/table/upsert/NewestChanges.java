@@ -95,7 +95,8 @@ public final class NewestChanges {
                 .orElse(Long.MAX_VALUE);
         newestTruncation = truncation;
         for (RowChange change : inOrderOfTime(changes)) {
-            if (newestTruncation.map(change.order()::replaces).orElse(true)) {
+            if (change.isOfOtherTable()
+                    || newestTruncation.map(change.order()::replaces).orElse(true)) {
                 apply(change);
             }
         }
@@ -140,7 +141,9 @@ public final class NewestChanges {
 
     private void apply(RowChange change) {
         if (change.kind() == RowChange.Kind.TRUNCATE) {
-            states.values().removeIf(state -> change.order().replaces(state.change.order()));
+            states.values()
+                    .removeIf(state ->
+                            !state.change.isOfOtherTable() && change.order().replaces(state.change.order()));
             truncations.put(change.order().partition(), change.order());
             newestTruncation = Optional.of(change.order());
             return;

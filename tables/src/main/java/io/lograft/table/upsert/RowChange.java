@@ -11,9 +11,16 @@ import java.util.List;
  * @param key the bytes of its {@link RowKey}; null for a truncation
  * @param formerKey the key that the row had before. It differs if an update has changed the primary key
  * @param leftOut the ids of the columns whose values the record leaves out, because they have not changed
+ * @param isOfOtherTable true if it comes from another source table than the truncations
  */
 public record RowChange(
-        int index, Kind kind, ChangeOrder order, ByteBuffer key, ByteBuffer formerKey, List<Integer> leftOut) {
+        int index,
+        Kind kind,
+        ChangeOrder order,
+        ByteBuffer key,
+        ByteBuffer formerKey,
+        List<Integer> leftOut,
+        boolean isOfOtherTable) {
     public enum Kind {
         UPSERT,
 
@@ -23,8 +30,7 @@ public record RowChange(
         TRUNCATE
     }
 
-    /** Returns a change that leaves out no value. */
-    public static RowChange of(int index, Kind kind, ChangeOrder order, ByteBuffer key) {
-        return new RowChange(index, kind, order, key, key, List.of());
+    public static RowChange truncation(int index, ChangeOrder order) {
+        return new RowChange(index, Kind.TRUNCATE, order, null, null, List.of(), false);
     }
 }

@@ -8,9 +8,11 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.util.ByteBuffers;
-import org.apache.iceberg.util.DateTimeUtil;
 
 /**
  * What identifies a row. A decoded key is identified by its values, so it stays the same if its schema gets another id,
@@ -32,10 +33,7 @@ import org.apache.iceberg.util.DateTimeUtil;
  *     compared
  */
 public record RowKey(ByteBuffer bytes, String form) {
-    private static final String NO_SCHEMA = "bytes without a schema";
-
-    /** Each snapshot stores the form. */
-    private static final int FORM_CHARS_MAX = 200;
+    static final String NO_SCHEMA = "bytes without a schema";
 
     // Each value begins with one of these.
     private static final int NULL = 1;
@@ -46,7 +44,7 @@ public record RowKey(ByteBuffer bytes, String form) {
     /** Ends bytes and parts. */
     private static final int END = 0;
 
-    /** Follows a zero within bytes. */
+    /** Follows a zero within bytes, and precedes the nanoseconds of a time. */
     private static final int ESCAPE = 0xff;
 
     /** Returns the key of a record whose key has no schema. */
@@ -58,12 +56,7 @@ public record RowKey(ByteBuffer bytes, String form) {
     public static RowKey of(DecodedTableRow key) throws InvalidRecordException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         write(key.shape(), key.value(), out);
-        String form = formOf(key.shape());
-        return new RowKey(
-                ByteBuffer.wrap(out.toByteArray()),
-                form.length() <= FORM_CHARS_MAX
-                        ? form
-                        : form.substring(0, FORM_CHARS_MAX) + "… " + Integer.toHexString(form.hashCode()));
+        return new RowKey(ByteBuffer.wrap(out.toByteArray()), formOf(key.shape()));
     }
 
     private static String formOf(TableValueType shape) {
@@ -139,13 +132,8 @@ public record RowKey(ByteBuffer bytes, String form) {
         if (typed instanceof FlawedValue) {
             out.write(PARTS);
             write(declared.plain(), value, out);
-            return;
-        }
-        writeScalar(typed, out);
-        long nanos = declared.unit().equals("ns") ? Math.floorMod(((Number) value).longValue(), 1_000) : 0;
-        if (typed instanceof LocalDateTime && nanos != 0) {
-            out.write(ESCAPE);
-            writeWhole(nanos, out);
+        } else {
+            writeScalar(typed, out);
         }
     }
 
@@ -156,11 +144,19 @@ public record RowKey(ByteBuffer bytes, String form) {
             case Number real
             when Double.isFinite(real.doubleValue()) -> writeDecimal(BigDecimal.valueOf(real.doubleValue()), out);
             case LocalDate date -> writeWhole(date.toEpochDay(), out);
-            case LocalDateTime time -> writeWhole(DateTimeUtil.microsFromTimestamp(time), out);
-            case OffsetDateTime time -> writeWhole(DateTimeUtil.microsFromTimestamptz(time), out);
+            case LocalDateTime time -> writeTime(time.toInstant(ZoneOffset.UTC), out);
+            case OffsetDateTime time -> writeTime(time.toInstant(), out);
             case ByteBuffer buffer -> writeBytes(ByteBuffers.toByteArray(buffer), out);
             case byte[] bytes -> writeBytes(bytes, out);
             default -> writeText(value.toString(), out);
+        }
+    }
+
+    private static void writeTime(Instant time, ByteArrayOutputStream out) {
+        writeWhole(time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000, out);
+        if (time.getNano() % 1_000 != 0) {
+            out.write(ESCAPE);
+            writeWhole(time.getNano() % 1_000, out);
         }
     }
 

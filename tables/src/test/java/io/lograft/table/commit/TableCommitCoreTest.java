@@ -72,10 +72,11 @@ class TableCommitCoreTest {
     @Test
     void aTableWithUpsertsHasAVersionThatEarlierWorkersRefuse() {
         String text = ("{'version':3,'cluster':'c','topic':'t','errorRows':2,'offsets':'150:3',"
-                        + "'upsert':{'rows':5,'key':'(id number)','truncation':[1,9]}}")
+                        + "'upsert':{'rows':5,'key':'(id number)','keyType':'Key','table':'shop.orders',"
+                        + "'otherTables':true,'truncation':[1,9]}}")
                 .replace('\'', '"');
-        IcebergCommittedOffsets position =
-                STORED.with(new UpsertTableState(5, Optional.of("(id number)"), Optional.of(new ChangeOrder(1, 9))));
+        IcebergCommittedOffsets position = STORED.with(new UpsertTableState(
+                5, new UpsertSource("(id number)", "Key", "shop.orders", true), Optional.of(new ChangeOrder(1, 9))));
 
         assertThat(position.encoded()).isEqualTo(text);
         assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(position);

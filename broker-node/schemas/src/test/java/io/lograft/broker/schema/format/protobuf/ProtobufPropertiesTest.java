@@ -152,8 +152,7 @@ final class ProtobufPropertiesTest extends SchemaProperties<FileDescriptor> {
                         .toURI())
                 .getParent();
         Path copy = directory.resolve("protoc");
-        try (Stream<Path> files =
-                Files.walk(version.getParent().resolveSibling("protoc"))) {
+        try (Stream<Path> files = Files.walk(version.getParent().resolveSibling("protoc"))) {
             Files.copy(
                     files.filter(file -> file.toString().endsWith(".exe"))
                             .max(Path::compareTo)
