@@ -62,8 +62,9 @@ class MainTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
-                "''                               | a command is missing",
+                "``                               | a command is missing",
                 "topik list                       | unknown command 'topik'; did you mean 'topic'?",
                 "topic                            | a verb is missing",
                 "topic lst                        | 'topic' has no verb 'lst'; did you mean 'list'?",

@@ -82,19 +82,26 @@ class NativeLibrariesTest {
                 .noneMatch(mapping -> mapping.contains(directory.toString()));
     }
 
-    @ParameterizedTest
-    @CsvSource({"snappy", "zstd"})
-    void aClientWithoutItsCodecSaysWhy(String codec) throws Exception {
-        String topic = "without-" + codec;
-        write(topic, codec);
+    @Test
+    void aClientReadsSnappyWithoutItsNativeLibrary() throws Exception {
+        write("without-snappy", "snappy");
+
+        assertThat(run(WITH_JARS_ALONE, "consume without-snappy --from-beginning --until-end")
+                        .orFail())
+                .isEqualTo("record\n");
+    }
+
+    @Test
+    void aClientWithoutZstdSaysWhy() throws Exception {
+        write("without-zstd", "zstd");
 
         for (String command : List.of(
-                "produce " + topic + " --compression " + codec, "consume " + topic + " --from-beginning --until-end")) {
+                "produce without-zstd --compression zstd", "consume without-zstd --from-beginning --until-end")) {
             Shell.Result result = run(WITH_JARS_ALONE, command);
             assertThat(result.status()).isOne();
             assertThat(result.err().lines().toList().getLast())
                     .startsWith("error: UNSUPPORTED_COMPRESSION: ")
-                    .contains("the native library of " + codec, "java.io.tmpdir=/proc");
+                    .contains("the native library of zstd", "java.io.tmpdir=/proc");
         }
     }
 
@@ -119,7 +126,7 @@ class NativeLibrariesTest {
 
         assertThat(result.status()).isOne();
         assertThat(result.err().lines().toList().getLast())
-                .startsWith("error: UNAVAILABLE: broker 1 cannot start: the native library of snappy")
+                .startsWith("error: UNAVAILABLE: broker 1 cannot start: the native library of zstd")
                 .contains("java.io.tmpdir=/proc");
     }
 
