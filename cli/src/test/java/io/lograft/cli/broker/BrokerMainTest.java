@@ -186,6 +186,21 @@ class BrokerMainTest {
         assertThat(logs).isDirectoryContaining("glob:**meta.properties").isDirectoryNotContaining("glob:**.reserve");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "log, format=1, log.dirs, is a metadata directory; check log.dirs and metadata.dir",
+        "metadata, broker.epoch=7, metadata.dir, is a log directory; check log.dirs and metadata.dir"
+    })
+    void theDirectoryOfTheOtherSettingIsLeftAlone(String name, String line, String key, String message)
+            throws IOException {
+        Path wrong = Files.createDirectories(directory.resolve(name));
+        Path file = Files.writeString(wrong.resolve("meta.properties"), "broker.id=1\n" + line + "\n");
+
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+        assertThat(errors()).isEqualTo("error: INVALID_CONFIG: " + key + "=" + wrong + " " + message + "\n");
+        assertThat(wrong.toFile().listFiles()).containsExactly(file.toFile());
+    }
+
     @Test
     void aBrokerThatCannotStartSaysWhyInOneLine() {
         assertThat(run(withDirectories("start"))).isEqualTo(1);

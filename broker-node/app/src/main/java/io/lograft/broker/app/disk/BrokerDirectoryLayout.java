@@ -54,15 +54,14 @@ public final class BrokerDirectoryLayout {
     public void prepare() throws ConfigException {
         Map<Path, Path> byRealPath = new HashMap<>();
         for (Path directory : config.storage().directories()) {
-            refuseKafkaDirectory(StorageConfig.DIRECTORIES_KEY, directory);
+            refuseOtherKind(StorageConfig.DIRECTORIES_KEY, directory);
             Path twin = byRealPath.put(real(directory), directory);
             if (twin != null) {
                 throw new ConfigException(StorageConfig.DIRECTORIES_KEY + " has " + twin + " and " + directory
                         + ", which are the same directory; remove one");
             }
         }
-        refuseKafkaDirectory(
-                MetadataQuorumConfig.DIRECTORY_KEY, config.metadata().directory());
+        refuseOtherKind(MetadataQuorumConfig.DIRECTORY_KEY, config.metadata().directory());
         List<Path> all = new ArrayList<>(config.storage().directories());
         if (!isShared(config)) {
             all.add(config.metadata().directory());
@@ -130,19 +129,26 @@ public final class BrokerDirectoryLayout {
         }
     }
 
-    /** Rejects a directory that belongs to a Kafka broker, as a reused Kafka configuration may name one. */
-    private static void refuseKafkaDirectory(String key, Path directory) throws ConfigException {
-        String text;
-        try {
-            text = Files.readString(directory.resolve("meta.properties"), StandardCharsets.ISO_8859_1);
-        } catch (IOException unreadable) {
-            return; // Most often there is none yet; what else is wrong with it shows when it is used.
+    /** Refuses the directory of a Kafka broker, which a reused file of settings may name, and one of the other setting. */
+    private void refuseOtherKind(String key, Path directory) throws ConfigException {
+        boolean isForLogs = key.equals(StorageConfig.DIRECTORIES_KEY);
+        boolean isForBoth = isShared(config)
+                && real(directory).equals(real(config.metadata().directory()));
+        String found = key + "=" + directory + " is ";
+        String check = "; check " + StorageConfig.DIRECTORIES_KEY + " and " + MetadataQuorumConfig.DIRECTORY_KEY;
+        DirectoryKind kind = DirectoryKind.of(directory);
+        if (kind == DirectoryKind.KAFKA) {
+            throw new ConfigException(
+                    found + "the directory of a Kafka broker, which Lograft cannot use; choose another directory");
         }
-        boolean isKafkas = text.lines().anyMatch(line -> line.matches("version=[01]"))
-                && text.lines().noneMatch(line -> line.startsWith("broker.epoch="));
-        if (isKafkas) {
-            throw new ConfigException(key + "=" + directory
-                    + " is the directory of a Kafka broker, which Lograft cannot use; choose another directory");
+        if (kind == DirectoryKind.METADATA && isForLogs && !isForBoth) {
+            throw new ConfigException(found + "a metadata directory" + check);
+        }
+        if (kind == DirectoryKind.LOGS && !isForLogs && !isForBoth && config.isVoter()) {
+            Path inner = directory.resolve(SHARED_NAME);
+            boolean hasMetadata = DirectoryKind.of(inner) == DirectoryKind.METADATA;
+            throw new ConfigException(
+                    found + "a log directory" + (hasMetadata ? ", whose metadata are in " + inner : "") + check);
         }
     }
 
