@@ -28,7 +28,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the present state and the groups that would be named, and change nothing.")
+            description = "Show the present state and the groups that would have to be rewound, and change nothing.")
     private boolean isDryRun;
 
     abstract CheckedChangeOver plan(MirrorAdmin mirrors);

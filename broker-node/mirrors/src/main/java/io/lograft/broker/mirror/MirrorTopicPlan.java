@@ -91,7 +91,10 @@ public sealed interface MirrorTopicPlan {
         if (own.isPresent()) {
             return view.replacement(mirror, own.get(), name)
                     .<MirrorTopicPlan>map(reason -> new Skip(
-                            reason, "delete it here with \"lograft topic delete " + name + "\" to copy it again"))
+                            reason,
+                            "keep the old records with \"lograft mirror failover " + mirror.name() + " --topic=" + name
+                                    + "\", or delete them with \"lograft topic delete " + name
+                                    + "\" to copy the new topic"))
                     .orElseGet(() -> new Follow(
                             present.get().partitions().size()
                                     < offer.topic().leaders().size(),

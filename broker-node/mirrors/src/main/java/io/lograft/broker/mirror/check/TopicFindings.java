@@ -140,8 +140,9 @@ public record TopicFindings(CheckedTopics topics) {
                         partitions(behind, true),
                         "these partitions have failed, and are not copied any further",
                         "\"" + topics.command("describe")
-                                + "\" gives the reason; then resume the mirror, or delete the topic"
-                                + " here to copy it again"),
+                                + "\" gives the reason; cure it, and resume the mirror. If the source has lost records or was replaced,"
+                                + " this may be their only copy, which \"" + topics.command("failover")
+                                + "\" makes writable"),
                 ChangeOverFinding.about(
                         Kind.PARTITIONS_BEHIND,
                         partitions(behind, false),
