@@ -212,21 +212,24 @@ export class Connection {
   }
 }
 
+/** The pauses between them add up to some seconds, in which the file of a changed password can be written. */
+const SIGN_INS_MAX = 8;
+
 /** Decides whether a stream is opened again, and after which pause. */
 export class Retries {
   #failures = 0;
-  #hasWorked = false;
+  #signInsLeft = 0;
 
   constructor(private readonly warn: (message: string) => void) {}
 
   succeeded(): void {
     this.#failures = 0;
-    this.#hasWorked = true;
+    this.#signInsLeft = SIGN_INS_MAX;
   }
 
   allows(error: LograftError): boolean {
-    // A broker ends a stream whose token has expired. The next stream reads the renewed one.
-    return error.retriable || (error.code === "UNAUTHENTICATED" && this.#hasWorked);
+    // A broker ends a stream whose token has expired or whose password has changed. Each new one rereads the files.
+    return error.retriable || (error.code === "UNAUTHENTICATED" && this.#signInsLeft > 0);
   }
 
   async pause(what: string, error: LograftError): Promise<void> {
@@ -237,7 +240,7 @@ export class Retries {
   pauseMs(what: string, error: LograftError): number {
     // The first failure and every 30th are worth a warning.
     if (this.#failures++ % 30 === 0) this.warn(`${what} is retried: ${error.message}`);
-    this.#hasWorked = false;
+    if (error.code === "UNAUTHENTICATED") this.#signInsLeft--;
     return Math.min(1000, 25 * 2 ** this.#failures) * (0.5 + Math.random() / 2);
   }
 }

@@ -26,6 +26,8 @@ Response = TypeVar("Response", bound=Message)
 PROBE_TIMEOUT = 10.0
 # A renewal that hangs must leave time for another.
 _RENEWAL_TIMEOUT = 3.0
+# The pauses between them add up to some seconds, in which the file of a changed password can be written.
+_SIGN_INS_MAX = 8
 # A HealthCheckResponse of gRPC with the status SERVING.
 _SERVING = b"\x08\x01"
 # A broker closes a connection that pings more than once a second.
@@ -246,22 +248,23 @@ class Retries:
 
     def __init__(self) -> None:
         self._failures = 0
-        self._has_worked = False
+        self._sign_ins_left = 0
 
     def succeeded(self) -> None:
         self._failures = 0
-        self._has_worked = True
+        self._sign_ins_left = _SIGN_INS_MAX
 
     def allows(self, error: LograftError) -> bool:
-        # A broker ends a stream whose token has expired. The next stream reads the renewed one.
-        return error.retriable or (error.code == "UNAUTHENTICATED" and self._has_worked)
+        # A broker ends a stream whose token has expired or whose password has changed. Each new one rereads the files.
+        return error.retriable or (error.code == "UNAUTHENTICATED" and self._sign_ins_left > 0)
 
     def pause(self, what: str, error: LograftError) -> float:
         """Counts a failure, and returns the seconds to wait."""
         # The first failure and every 30th are worth a warning.
         LOG.log(logging.DEBUG if self._failures % 30 else logging.WARNING, "%s is retried: %s", what, error)
         self._failures += 1
-        self._has_worked = False
+        if error.code == "UNAUTHENTICATED":
+            self._sign_ins_left -= 1
         return min(1.0, 0.025 * 2.0 ** min(self._failures, 6)) * random.uniform(0.5, 1.0)
 
 

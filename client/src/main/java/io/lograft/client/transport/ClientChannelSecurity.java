@@ -26,6 +26,7 @@ public final class ClientChannelSecurity {
     private final Supplier<Map<String, String>> headers;
     private final Optional<Path> tunnel;
     private final boolean isDelegated;
+    private final PasswordChangeGrace passwordGrace = new PasswordChangeGrace(ClientLoop::nowMs);
 
     /** Plaintext where {@code tls} is empty. */
     public ClientChannelSecurity(
@@ -85,6 +86,10 @@ public final class ClientChannelSecurity {
     NettyChannelBuilder applyTo(NettyChannelBuilder channel) {
         tls.ifPresentOrElse(channel::sslContext, channel::usePlaintext);
         return channel;
+    }
+
+    PasswordChangeGrace passwordGrace() {
+        return passwordGrace;
     }
 
     boolean isDelegated() {

@@ -53,6 +53,14 @@ final class ClientCredentialInterceptor implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         Map<String, String> headers = security.headers();
+        ClientCall<Q, R> call = newCall(method, options, next, headers);
+        boolean hasOwnPassword = !security.isDelegated()
+                && headers.getOrDefault(CallHeaders.AUTHORIZATION.name(), "").startsWith("Basic ");
+        return hasOwnPassword ? security.passwordGrace().around(call) : call;
+    }
+
+    private <Q, R> ClientCall<Q, R> newCall(
+            MethodDescriptor<Q, R> method, CallOptions options, Channel next, Map<String, String> headers) {
         ClientCall<Q, R> call = withHeaders(next, headers).newCall(method, options);
         if (!method.getType().serverSendsOneMessage()) {
             return new ReportedStream<>(call, new StreamCredentialRenewer.Route(next, reconnect), headers);
