@@ -11,9 +11,9 @@ import io.lograft.wire.GrpcErrors;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a client survive a change of its password, whose file may be written a moment later. For a few seconds after a
- * password has worked, a refused sign-in is reported as {@code BUSY}. Every caller repeats such a call, and so rereads the
- * file. Thread-safe.
+ * Lets a client survive a change of its password, whose file may be written a moment later. Once a password has worked,
+ * refused sign-ins are reported as {@code BUSY} for a few seconds from the first one. Every caller repeats such a call,
+ * and so rereads the file. Thread-safe.
  */
 final class PasswordChangeGrace {
     static final long GRACE_MS = 4_000;
