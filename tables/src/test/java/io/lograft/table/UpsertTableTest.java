@@ -118,6 +118,20 @@ class UpsertTableTest {
     }
 
     @Test
+    void aTableThatComparesBytesSkipsNothingIfItsOptionIsForgotten() throws IOException {
+        rig.setup.skipsInvalid = true;
+        rig.setup.keyFormat = KeyFormat.BYTES;
+        change(0, "c", 1, row(1, "ada", "x"));
+        rig.commit();
+        change(0, "d", 1, null);
+        rig.setup.keyFormat = KeyFormat.AUTO;
+        assertThatThrownBy(rig::commit).hasMessageContaining("continue with --key bytes");
+
+        rig.setup.keyFormat = KeyFormat.BYTES;
+        assertThat(rig.rows()).isEmpty();
+    }
+
+    @Test
     void aWrongOptionForTheKeysSkipsNothing() throws Exception {
         rig.setup.skipsInvalid = true;
         byte[] value = rig.setup.avroFields("{'name':'id','type':'int'}").encoded("{'id':1}");

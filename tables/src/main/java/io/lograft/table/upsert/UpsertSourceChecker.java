@@ -36,10 +36,13 @@ public final class UpsertSourceChecker {
     public void checkKey(RowKey key, String typeName) throws InvalidRecordException {
         String form = shortened(key.form());
         String type = shortened(typeName.substring(typeName.lastIndexOf('.') + 1));
+        if (differ(keyForm, form) && !hasKeysWithSchema()) {
+            throw InvalidRecordException.ofWrongOption(
+                    "its key has a schema, but the table compares its keys as bytes; continue with --key bytes, or write a new table from a new topic");
+        }
         if (differ(keyForm, form)) {
-            throw new InvalidRecordException("its key is " + form + ", but the earlier keys are " + keyForm + "; "
-                    + (hasKeysWithSchema() ? "" : "give --key bytes if the table was written with it, and ")
-                    + "if the primary key has changed, write a new table from a new topic");
+            throw new InvalidRecordException("its key is " + form + ", but the earlier keys are " + keyForm
+                    + "; if the primary key has changed, write a new table from a new topic");
         }
         if (differ(keyType, type)) {
             throw new InvalidRecordException("its key has the type " + type + ", but the earlier keys have " + keyType
@@ -67,7 +70,7 @@ public final class UpsertSourceChecker {
         String name = shortened(sourceTable);
         if (hasOtherTables || differ(table, name)) {
             throw new InvalidRecordException("it truncates " + name + ", but the topic also has the changes of other"
-                    + " tables, whose rows must stay; skip it, and delete the truncated rows yourself");
+                    + " tables, whose rows must stay; delete the truncated rows yourself, and then skip it");
         }
         table = table.isEmpty() ? name : table;
     }
