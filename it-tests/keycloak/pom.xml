@@ -22,7 +22,8 @@
             <configuration>
               <artifactItems>
                 <artifactItem>
-                  <groupId>org.keycloak</groupId><artifactId>keycloak-quarkus-dist</artifactId><version>26.8.4</version><type>tar.gz</type>
+                  <!-- The archives of 26.8 are not published with its POMs. -->
+                  <groupId>org.keycloak</groupId><artifactId>keycloak-quarkus-dist</artifactId><version>26.7.5</version><type>zip</type>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                       <pattern>^keycloak-[^/]+/</pattern><replacement>./</replacement>
