@@ -153,10 +153,12 @@ public record RowKey(ByteBuffer bytes, String form) {
     }
 
     private static void writeTime(Instant time, ByteArrayOutputStream out) {
-        writeWhole(time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000, out);
-        if (time.getNano() % 1_000 != 0) {
+        long seconds = time.getEpochSecond();
+        int nanos = time.getNano();
+        writeWhole(seconds * 1_000_000 + nanos / 1_000, out);
+        if (nanos % 1_000 != 0) {
             out.write(ESCAPE);
-            writeWhole(time.getNano() % 1_000, out);
+            writeWhole(nanos % 1_000, out);
         }
     }
 
