@@ -80,7 +80,8 @@ class ClusterCommandsTest {
         assertThat(run("topic", "create", "orders", "-p", "1000")).isZero();
 
         assertThat(out).startsWith("created topic orders with 1000 partitions");
-        assertThat(err).isEmpty();
+        // On a slow machine, the command says what it waits for.
+        assertThat(err.lines()).allMatch(line -> line.startsWith("creating topic orders"));
         assertThat(fake.requestsBeforeLogsOpen).hasValue(0);
     }
 
