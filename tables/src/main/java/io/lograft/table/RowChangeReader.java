@@ -26,7 +26,11 @@ import org.apache.iceberg.types.Types;
 final class RowChangeReader {
     /** What a value says. The row is null unless the kind is an upsert. */
     private record Meaning(
-            RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, boolean isOfDebezium, String sourceTable) {}
+            RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, Optional<DebeziumEnvelope> envelope) {
+        String sourceTable() {
+            return envelope.map(DebeziumEnvelope::table).orElse("");
+        }
+    }
 
     private final TableRecordDecoder decoder;
     private final IcebergRowBuilder rows;
@@ -68,12 +72,12 @@ final class RowChangeReader {
     private Meaning meaningOf(Entry record) throws IOException {
         long timeUs = record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
         if (record.value() == null) {
-            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, false, "");
+            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, Optional.empty());
         }
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
         if (envelope.isEmpty()) {
-            return new Meaning(RowChange.Kind.UPSERT, timeUs, value, false, "");
+            return new Meaning(RowChange.Kind.UPSERT, timeUs, value, envelope);
         }
         RowChange.Kind kind = envelope.get().kind();
         return new Meaning(
@@ -83,8 +87,7 @@ final class RowChangeReader {
                         ? new DecodingOutcome.Decoded(
                                 value.schemaId(), envelope.get().after())
                         : null,
-                true,
-                envelope.get().table());
+                envelope);
     }
 
     private static DecodingOutcome.Decoded decoded(String part, DecodingOutcome outcome) throws InvalidRecordException {
@@ -130,7 +133,7 @@ final class RowChangeReader {
         boolean hasValueWithId = meaning.row() != null && meaning.row().schemaId() != null;
         return hasValueWithId
                 && decoder.decodeKeyOnTrial(record.key(), record.headers())
-                        .filter(key -> meaning.isOfDebezium() || key instanceof DecodingOutcome.Decoded)
+                        .filter(key -> meaning.envelope().isPresent() || key instanceof DecodingOutcome.Decoded)
                         .isPresent();
     }
 

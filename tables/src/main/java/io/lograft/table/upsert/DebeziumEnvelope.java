@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 /**
  * A change in a database, as Debezium describes it in a record's value.
  *
- * @param table the full name of the source table, from which Debezium makes the name of its topic; may be empty
+ * @param source says where the change was made
  * @param after the source table's row after the change; its value is null if there is none
  * @param timeUs when the connector captured the change. Before Debezium 2.6 it has only whole milliseconds
  */
-public record DebeziumEnvelope(String operation, String table, DecodedTableRow after, OptionalLong timeUs) {
+public record DebeziumEnvelope(String operation, DecodedTableRow source, DecodedTableRow after, OptionalLong timeUs) {
     /** The header of the second of the two changes that an update of the primary key becomes. */
     public static final String FORMER_KEY_HEADER = "__debezium.oldkey";
 
@@ -42,13 +42,14 @@ public record DebeziumEnvelope(String operation, String table, DecodedTableRow a
                 : field.apply("ts_ms") instanceof Long millis ? OptionalLong.of(millis * 1_000) : OptionalLong.empty();
         return Optional.of(new DebeziumEnvelope(
                 String.valueOf(field.apply("op")),
-                tableIn(struct.fields().get(names.indexOf("source")).shape(), field.apply("source")),
+                new DecodedTableRow(struct.fields().get(names.indexOf("source")).shape(), field.apply("source")),
                 new DecodedTableRow(struct.fields().get(names.indexOf("after")).shape(), field.apply("after")),
                 timeUs));
     }
 
-    private static String tableIn(TableValueType shape, Object source) {
-        if (!(shape instanceof TableValueType.Struct struct && source instanceof Object[] values)) {
+    /** Returns the full name of the source table, from which Debezium makes the name of its topic. It may be empty. */
+    public String table() {
+        if (!(source.shape() instanceof TableValueType.Struct struct && source.value() instanceof Object[] values)) {
             return "";
         }
         Map<String, String> texts = new HashMap<>();
