@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>lograft-it-tests</artifactId>
   <name>Lograft tests with real processes</name>

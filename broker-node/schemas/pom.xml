@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lograft</groupId>
     <artifactId>lograft-broker</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>lograft-broker-schemas</artifactId>
   <name>Lograft broker: schemas</name>
