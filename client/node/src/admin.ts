@@ -259,7 +259,7 @@ export async function retried<Result>(connection: Connection, calls: (link: Link
       return await calls(link);
     } catch (error) {
       const failure = known(error);
-      if (!failure.retriable || performance.now() >= deadline) throw error;
+      if (!retries.allows(failure) || performance.now() >= deadline) throw error;
       if (["UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"].includes(failure.code)) connection.avoid(link);
       await retries.pause("an administration call", failure);
     } finally {

@@ -215,10 +215,10 @@ export class Connection {
 /** The pauses between them add up to some seconds, in which the file of a changed password can be written. */
 const SIGN_INS_MAX = 8;
 
-/** Decides whether a stream is opened again, and after which pause. */
+/** Decides whether a call or a stream is repeated, and after which pause. */
 export class Retries {
   #failures = 0;
-  #signInsLeft = 0;
+  #signInsLeft = SIGN_INS_MAX;
 
   constructor(private readonly warn: (message: string) => void) {}
 
@@ -228,7 +228,7 @@ export class Retries {
   }
 
   allows(error: LograftError): boolean {
-    // A broker ends a stream whose token has expired or whose password has changed. Each new one rereads the files.
+    // connect() has signed in, so the token has expired since or the password has changed. Each attempt rereads the files.
     return error.retriable || (error.code === "UNAUTHENTICATED" && this.#signInsLeft > 0);
   }
 

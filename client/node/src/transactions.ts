@@ -87,7 +87,7 @@ export class Transactions {
       }
       if (failure.retriable) this.connection.avoid(link);
       mayBeWritten ||= isSent && !(failure instanceof TokenFailure) && OPEN_OUTCOMES.includes(failure.code);
-      const mayPass = failure.retriable || failure.code === "TRANSACTION_ABORTED";
+      const mayPass = retries.allows(failure) || failure.code === "TRANSACTION_ABORTED";
       if (!mayPass || (mayBeWritten && !group) || performance.now() >= deadline) {
         throw mayBeWritten && failure.code !== "OUTCOME_UNKNOWN"
           ? new LograftError("OUTCOME_UNKNOWN", failure.message)

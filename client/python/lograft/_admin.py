@@ -171,7 +171,7 @@ class Admin:
                 try:
                     return calls(link)
                 except LograftError as error:
-                    if not error.retriable or time.monotonic() >= deadline:
+                    if not retries.allows(error) or time.monotonic() >= deadline:
                         raise
                     if error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"):
                         self._connection.avoid(link)

@@ -244,18 +244,18 @@ class Connection:
 
 
 class Retries:
-    """Decides whether a stream is opened again, and after which pause."""
+    """Decides whether a call or a stream is repeated, and after which pause."""
 
     def __init__(self) -> None:
         self._failures = 0
-        self._sign_ins_left = 0
+        self._sign_ins_left = _SIGN_INS_MAX
 
     def succeeded(self) -> None:
         self._failures = 0
         self._sign_ins_left = _SIGN_INS_MAX
 
     def allows(self, error: LograftError) -> bool:
-        # A broker ends a stream whose token has expired or whose password has changed. Each new one rereads the files.
+        # connect() has signed in, so the token has expired since or the password has changed. Each attempt rereads the files.
         return error.retriable or (error.code == "UNAUTHENTICATED" and self._sign_ins_left > 0)
 
     def pause(self, what: str, error: LograftError) -> float:

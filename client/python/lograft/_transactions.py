@@ -97,7 +97,7 @@ class Transactions:
             finally:
                 close_each(in_use)
             may_be_written = may_be_written or (is_sent and failure.code in _OPEN_OUTCOMES)
-            may_pass = failure.retriable or failure.code == "TRANSACTION_ABORTED"
+            may_pass = retries.allows(failure) or failure.code == "TRANSACTION_ABORTED"
             if not may_pass or (may_be_written and not group) or time.monotonic() >= deadline or is_aborted():
                 raise LograftError("OUTCOME_UNKNOWN", failure.message) if may_be_written else failure
             time.sleep(retries.pause("the transaction", failure))
