@@ -51,6 +51,11 @@ public final class QuorumDirectory {
         this.content = content;
     }
 
+    /** Returns whether the directory's {@code meta.properties} is a voter's. A log directory has a file of that name too. */
+    public static boolean hasVoterIdentity(Path dir) throws IOException {
+        return VoterIdentityFile.isVotersIn(dir);
+    }
+
     /** Returns whether a voter has ever used the directory. */
     public static boolean isPresent(Path dir) throws IOException {
         return VoterIdentityFile.existsIn(dir) || holdsRaftGroup(dir);

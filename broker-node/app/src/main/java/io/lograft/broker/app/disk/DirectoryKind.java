@@ -1,5 +1,6 @@
 package io.lograft.broker.app.disk;
 
+import io.lograft.metadata.ratis.QuorumDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,18 +17,17 @@ enum DirectoryKind {
     UNKNOWN;
 
     static DirectoryKind of(Path directory) {
-        List<String> lines;
         try {
-            lines = Files.readAllLines(directory.resolve("meta.properties"), StandardCharsets.ISO_8859_1);
+            List<String> lines = Files.readAllLines(directory.resolve("meta.properties"), StandardCharsets.ISO_8859_1);
+            if (lines.stream().anyMatch(line -> line.startsWith("broker.epoch="))) {
+                return LOGS;
+            }
+            if (lines.contains("version=0") || lines.contains("version=1")) {
+                return KAFKA;
+            }
+            return QuorumDirectory.hasVoterIdentity(directory) ? METADATA : UNKNOWN;
         } catch (IOException unreadable) {
             return UNKNOWN;
         }
-        if (lines.stream().anyMatch(line -> line.startsWith("broker.epoch="))) {
-            return LOGS;
-        }
-        if (lines.contains("version=0") || lines.contains("version=1")) {
-            return KAFKA;
-        }
-        return lines.contains("format=1") ? METADATA : UNKNOWN;
     }
 }
