@@ -262,8 +262,23 @@ class BrokerCertificatesTest {
         assertThat(certificates.note()).contains("is not the EC or RSA key of");
         assertThat(certificates.reloadFailures()).isOne();
         assertThat(certificates.content()).isSameAs(before);
+    }
+
+    @Test
+    void anotherBrokersDirectoryIsNamedAsSuch() {
         assertThatThrownBy(() -> new TlsFiles(files.broker(2), BrokerCertificates.requirementsFor(new BrokerId(1))))
-                .hasMessageContaining("no tls.crt of broker 1");
+                .hasMessageContaining("tls.crt belongs to broker 2, and this is broker 1")
+                .hasMessageNotContaining("add-broker");
+    }
+
+    @Test
+    void aMissingCertificateCanBeIssued() throws Exception {
+        Files.delete(files.broker(1).resolve("tls.crt"));
+        Files.delete(files.broker(1).resolve("tls.key"));
+
+        assertThatThrownBy(() -> new TlsFiles(files.broker(1), BrokerCertificates.requirementsFor(new BrokerId(1))))
+                .hasMessageContaining("no tls.crt of broker 1")
+                .hasMessageContaining("add-broker 1@HOST");
     }
 
     @Test

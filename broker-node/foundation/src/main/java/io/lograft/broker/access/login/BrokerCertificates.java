@@ -78,10 +78,15 @@ public final class BrokerCertificates {
     public static TlsFiles.Demand requirementsFor(BrokerId broker) {
         return content -> {
             TlsFiles.Own own = content.own()
-                    .filter(pair -> Certificates.brokerId(pair.certificate()).equals(OptionalInt.of(broker.value())))
+                    .filter(pair -> Certificates.brokerId(pair.certificate()).isPresent())
                     .orElseThrow(() -> new CertificateException(
                             "there is no tls.crt of broker " + broker + ", with the name " + Certificates.BROKER_URI
                                     + broker + "; \"lograft security add-broker " + broker + "@HOST\" issues one"));
+            int owner = Certificates.brokerId(own.certificate()).orElseThrow();
+            if (owner != broker.value()) {
+                throw new CertificateException("tls.crt belongs to broker " + owner + ", and this is broker " + broker
+                        + "; check broker.id, and give each broker its own directory as security.dir");
+            }
             content.authorities().checkServer(own.chain());
             content.authorities().checkClient(own.chain());
         };
