@@ -62,14 +62,11 @@ export class LograftError extends Error {
   }
 }
 
-/** True if a stream that ended with this error has written nothing: at these limits a broker does not admit it. */
+/** True if a stream that ended with this error has written nothing, because the broker did not admit it. */
 export function refusesStream(error: unknown): boolean {
-  return (
-    error instanceof LograftError &&
-    error.code === "BUSY" &&
-    ADMISSION_LIMITS.has(error.limit) &&
-    !error.details.may_be_written
-  );
+  if (!(error instanceof LograftError)) return false;
+  const isAtLimit = error.code === "BUSY" && ADMISSION_LIMITS.has(error.limit) && !error.details.may_be_written;
+  return isAtLimit || error.code === "UNAUTHENTICATED";
 }
 
 /** True if the broker has retried a record in vain, because its leader takes no new producer. */

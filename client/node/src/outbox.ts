@@ -167,7 +167,7 @@ export class Outbox {
 
   giveUp(queuedUntil: number, when: string, cause?: LograftError): void {
     const failure = (place: string, mayBeWritten: boolean) => {
-      if (cause && (!cause.retriable || (refusesStream(cause) && !mayBeWritten))) return cause;
+      if (cause && (refusesStream(cause) ? !mayBeWritten : !cause.retriable)) return cause;
       const [code, fate] = mayBeWritten ? ["OUTCOME_UNKNOWN", "may be"] : ["REQUEST_TIMED_OUT", "is not"];
       return new LograftError(
         code,

@@ -187,7 +187,7 @@ export class Publisher {
       this.#takesBatches = false;
     } else if (this.#retries.allows(error)) {
       this.#takesBatches = true; // The next broker may be newer.
-      this.#cause = error.retriable ? error : undefined;
+      this.#cause = error;
       this.#reopenAt = performance.now() + this.#retries.pauseMs("publishing", error);
     } else {
       this.#outbox.giveUp(Infinity, "at all", error);

@@ -2,6 +2,7 @@ const assert = require("node:assert/strict");
 const { execFileSync } = require("node:child_process");
 const { test } = require("node:test");
 const { status } = require("@grpc/grpc-js");
+const { Retries } = require("../dist/connection");
 const { Publisher } = require("../dist/publisher");
 const { scriptedConnection } = require("./fakes");
 
@@ -134,6 +135,23 @@ test("a record whose stream is refused is not written", async () => {
 
   assert.match((await refused("publish-streams"))[0], /^BUSY/);
   assert.match((await refused("request-memory"))[0], /^OUTCOME_UNKNOWN/);
+});
+
+test("a refused sign-in fails a record, unless it was sent before", async (context) => {
+  const refuses = (_, broker) => broker.die(status.UNAUTHENTICATED);
+  const dies = (_, broker) => broker.die();
+  const failureAfter = async (...scripts) => {
+    const publisher = new Publisher(scriptedConnection(...scripts), 600_000, 1 << 30);
+    context.mock.method(Retries.prototype, "pauseMs", (_, { code }) => {
+      if (code !== "UNAUTHENTICATED") return 0;
+      publisher.close(0).catch(() => {});
+      return 600_000;
+    });
+    return publisher.publish(MESSAGE).catch(({ message }) => message);
+  };
+
+  assert.match(await failureAfter(refuses), /^UNAUTHENTICATED/);
+  assert.match(await failureAfter(dies, refuses), /^OUTCOME_UNKNOWN.*UNAUTHENTICATED/);
 });
 
 test("process.exit() names the records that it may lose", () => {

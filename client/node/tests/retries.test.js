@@ -8,18 +8,18 @@ const { Transactions } = require("../dist/transactions");
 
 const REFUSED = new LograftError("UNAUTHENTICATED", "sign-in as 'alice' failed");
 
-/** A connection whose first link is refused. The later ones get this response. */
-function refusedOnce(response) {
+/** A connection whose first links are refused. The later ones get this response. */
+function refused(times, response) {
   let opened = 0;
   const open = () => {
-    const call = opened++ === 0 ? () => Promise.reject(REFUSED) : async () => response;
+    const call = opened++ < times ? () => Promise.reject(REFUSED) : async () => response;
     return { call, probe: call, close() {} };
   };
   return { listed: ["broker:7400"], open, avoid() {}, warn() {} };
 }
 
 test("a wrong password fails connect at once", async () => {
-  await assert.rejects(findBroker(refusedOnce({}), 600_000), REFUSED);
+  await assert.rejects(findBroker(refused(1, {}), 600_000), REFUSED);
 });
 
 test("a stream waits some seconds for each new password", () => {
@@ -34,11 +34,20 @@ test("a stream waits some seconds for each new password", () => {
 });
 
 test("a transaction waits for a new password", async () => {
-  const transactions = new Transactions(refusedOnce({ records: [{ partition: 1, offset: 5 }] }), 600_000);
+  const transactions = new Transactions(refused(1, { records: [{ partition: 1, offset: 5 }] }), 600_000);
 
   assert.equal((await transactions.write("id", [{ topic: "ledger", value: "x" }]))[0].offset, 5);
 });
 
 test("an administration call waits for a new password", async () => {
-  assert.deepEqual(await new Admin(refusedOnce({ topics: [] })).listTopics(), []);
+  assert.deepEqual(await new Admin(refused(1, { topics: [] })).listTopics(), []);
+});
+
+test("a password that stays wrong fails the call", async (context) => {
+  context.mock.method(Retries.prototype, "pause", async function (what, error) {
+    this.pauseMs(what, error);
+  });
+
+  await assert.rejects(new Admin(refused(100, { topics: [] })).listTopics(), REFUSED);
+  await assert.rejects(new Transactions(refused(100, { records: [] }), 600_000).write("id", []), REFUSED);
 });

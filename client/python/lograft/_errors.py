@@ -65,7 +65,8 @@ class LograftError(Exception):
 
 def refuses_stream(error: LograftError) -> bool:
     """True if a stream that ended with this error has written nothing."""
-    return error.code == "BUSY" and error.limit in _ADMISSION_LIMITS and "may_be_written" not in error.details
+    is_at_limit = error.code == "BUSY" and error.limit in _ADMISSION_LIMITS and "may_be_written" not in error.details
+    return is_at_limit or error.code == "UNAUTHENTICATED"
 
 
 def refuses_producer(error: LograftError) -> bool:

@@ -182,7 +182,7 @@ class Outbox:
 
     def give_up(self, queued_until: float, when: str, cause: LograftError | None) -> None:
         def failure(place: str, may_be_written: bool) -> LograftError:
-            if cause and (not cause.retriable or (refuses_stream(cause) and not may_be_written)):
+            if cause and (not may_be_written if refuses_stream(cause) else not cause.retriable):
                 return cause
             code, fate = ("OUTCOME_UNKNOWN", "may be") if may_be_written else ("REQUEST_TIMED_OUT", "is not")
             why = f": {cause}" if cause else ""

@@ -281,7 +281,7 @@ class Publisher:
             self._call = one_by_one
         elif self._retries.allows(error):
             self._call = in_batches  # The next broker may be newer.
-            self._cause = error if error.retriable else None
+            self._cause = error
             self._reopen_at = now + self._retries.pause("publishing", error)
         else:
             self._outbox.give_up(math.inf, "at all", error)

@@ -137,6 +137,27 @@ class PublisherTest(unittest.TestCase):
         self.publish(self.expiring_after(dies, refuses), 1)
         self.assertRaisesRegex(LograftError, "^OUTCOME_UNKNOWN", self.publisher.flush)
 
+    def test_a_refused_sign_in_fails_a_record_unless_it_was_sent_before(self):
+        def refuses(requests):
+            next(requests)
+            raise LograftError("UNAUTHENTICATED", "the password is wrong")
+
+        def dies(requests):
+            next(requests)
+            raise death()
+
+        def pause(_, what, error):
+            if error.code == "UNAUTHENTICATED":
+                self.publisher._outbox._timeout = self.publisher._tick_at = 0.0
+                return 600.0
+            return 0.0
+
+        with mock.patch("lograft._connection.Retries.pause", pause):
+            self.publish(ScriptedConnection(refuses), 1)
+            self.assertRaisesRegex(LograftError, "^UNAUTHENTICATED", self.publisher.flush)
+            self.publish(ScriptedConnection(dies, refuses), 1)
+            self.assertRaisesRegex(LograftError, "^OUTCOME_UNKNOWN.*the password is wrong", self.publisher.flush)
+
     def test_a_record_of_a_refused_producer_is_not_written_unless_it_was_sent_before(self):
         first = 0x3A5C_8000_0001
         refuses = answers({first: refusal("BUSY", "full", limit="max.producer.states")})

@@ -57,4 +57,5 @@ class RetriesTest(unittest.TestCase):
         self.link.call.side_effect = REFUSED
 
         self.assertRaisesRegex(LograftError, "UNAUTHENTICATED", Admin(self.connection).list_topics)
-        self.assertLess(sum(call.args[0] for call in self.sleep.call_args_list), 5)
+        self.assertRaisesRegex(LograftError, "UNAUTHENTICATED", Transactions(self.connection, 600.0).write, "id", [], None)
+        self.assertLess(sum(call.args[0] for call in self.sleep.call_args_list), 2 * 5)
