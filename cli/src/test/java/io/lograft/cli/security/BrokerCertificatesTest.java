@@ -272,7 +272,7 @@ class BrokerCertificatesTest {
     }
 
     @Test
-    void aMissingCertificateCanBeIssued() throws Exception {
+    void aMissingCertificateNamesTheCommandThatIssuesOne() throws Exception {
         Files.delete(files.broker(1).resolve("tls.crt"));
         Files.delete(files.broker(1).resolve("tls.key"));
 
