@@ -83,6 +83,8 @@ final class BrokerGrowthTest {
             "PerClientMetricSeries$Totals");
 
     private static final Pattern HISTOGRAM_LINE = Pattern.compile("\\d+: +(\\d+) +\\d+ +(\\S+)");
+    private static final Pattern INVENTORY_LINE =
+            Pattern.compile("(?m)^(?<topic>\\S+) \\d+ (?<state>\\S+)( -?\\d+){3} (?<folder>\\S+)\n");
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2).withKafka().withRest();
@@ -192,11 +194,26 @@ final class BrokerGrowthTest {
                 List<Path> files = entries.toList();
                 counts.put(id + ": entries of the log directory", (long) files.size());
                 for (Path file : files.stream().filter(Files::isRegularFile).toList()) {
-                    counts.put(id + ": tens of bytes in " + file.getFileName(), Files.size(file) / 10);
+                    if (file.getFileName().toString().startsWith("log-inventory")) {
+                        counts.put(id + ": logs in " + file.getFileName(), listedLogCount(file));
+                    } else {
+                        counts.put(id + ": tens of bytes in " + file.getFileName(), Files.size(file) / 10);
+                    }
                 }
             }
         }
         return counts;
+    }
+
+    /** An inventory appends its changes until it is rewritten, at a size that this history does not reach. */
+    private static long listedLogCount(Path inventory) throws IOException {
+        Map<String, String> states = new TreeMap<>();
+        INVENTORY_LINE
+                .matcher(Files.readString(inventory))
+                .results()
+                .forEach(line -> states.put(line.group("topic") + line.group("folder"), line.group("state")));
+        assertThat(states).as("the logs in " + inventory).containsValue("in-use");
+        return states.values().stream().filter(state -> !state.equals("gone")).count();
     }
 
     /** The JDK's classes are left out, because the Raft log's cache and the JVM's own tables have them too. */
