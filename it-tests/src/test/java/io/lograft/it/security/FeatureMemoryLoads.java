@@ -194,7 +194,7 @@ final class FeatureMemoryLoads {
     /** Needs both brokers, so that the copy has a follower. */
     void createMirror(ClusterProcesses source, Lograft atSource) {
         atSource.admin().createTopic(NewTopic.of("mirrored").withPartitions(MIRRORED_PARTITIONS));
-        new Operator(brokers).runs("mirror create east --from " + source.kafkaAddress(1));
+        new Operator(brokers).runs("mirror create east --topic mirrored --from " + source.kafkaAddress(1));
         Eventually.holds(
                 Operator.WAIT,
                 "the copy has two replicas",
