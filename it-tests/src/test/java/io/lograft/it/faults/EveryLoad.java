@@ -115,7 +115,8 @@ final class EveryLoad implements AutoCloseable {
         atSource.admin().createTopic(NewTopic.of(MIRRORED).withPartitions(2));
         mirrored =
                 open(RecordLoad.start(atSource, MIRRORED, new LoadShape(1, 0, 0, MIRRORED_PER_SECOND, DELIVERY_MAX)));
-        admin.admin().mirrors().create(NewMirror.of("source", source.kafkaBootstrap()));
+        NewMirror mirror = NewMirror.of("source", source.kafkaBootstrap()).withTopics(List.of(MIRRORED));
+        admin.admin().mirrors().create(mirror);
     }
 
     /** The topic of Kafka's clients stays local, so that the files of its replicas can be compared from offset 0. */
