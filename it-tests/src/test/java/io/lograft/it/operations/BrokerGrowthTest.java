@@ -2,6 +2,8 @@ package io.lograft.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.directory.InventoryEntry;
+import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Credentials;
@@ -83,8 +85,6 @@ final class BrokerGrowthTest {
             "PerClientMetricSeries$Totals");
 
     private static final Pattern HISTOGRAM_LINE = Pattern.compile("\\d+: +(\\d+) +\\d+ +(\\S+)");
-    private static final Pattern INVENTORY_LINE =
-            Pattern.compile("(?m)^(?<topic>\\S+) \\d+ (?<state>\\S+)( -?\\d+){3} (?<folder>\\S+)\n");
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2).withKafka().withRest();
@@ -194,7 +194,7 @@ final class BrokerGrowthTest {
                 List<Path> files = entries.toList();
                 counts.put(id + ": entries of the log directory", (long) files.size());
                 for (Path file : files.stream().filter(Files::isRegularFile).toList()) {
-                    if (file.getFileName().toString().startsWith("log-inventory")) {
+                    if (file.getFileName().toString().startsWith(InventoryFile.NAME)) {
                         counts.put(id + ": logs in " + file.getFileName(), listedLogCount(file));
                     } else {
                         counts.put(id + ": tens of bytes in " + file.getFileName(), Files.size(file) / 10);
@@ -205,15 +205,12 @@ final class BrokerGrowthTest {
         return counts;
     }
 
-    /** An inventory appends its changes until it is rewritten, at a size that this history does not reach. */
+    /** Counts logs, not bytes, because changes are appended up to 64 KiB. {@code InventoryCostTest} checks that limit. */
     private static long listedLogCount(Path inventory) throws IOException {
-        Map<String, String> states = new TreeMap<>();
-        INVENTORY_LINE
-                .matcher(Files.readString(inventory))
-                .results()
-                .forEach(line -> states.put(line.group("topic") + line.group("folder"), line.group("state")));
-        assertThat(states).as("the logs in " + inventory).containsValue("in-use");
-        return states.values().stream().filter(state -> !state.equals("gone")).count();
+        List<InventoryEntry> logs =
+                InventoryFile.parse(Files.readAllBytes(inventory)).orElseThrow().entries();
+        assertThat(logs).as("the logs in " + inventory).isNotEmpty();
+        return logs.size();
     }
 
     /** The JDK's classes are left out, because the Raft log's cache and the JVM's own tables have them too. */

@@ -14,10 +14,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write of the inventory costs in proportion to its change, with the view by name and the rewrites. */
+/** A write of the inventory costs in proportion to its change, and its files do not grow with history. */
 final class InventoryCostTest {
     private static final int CHANGES = 4_000;
 
@@ -27,11 +28,7 @@ final class InventoryCostTest {
     @ValueSource(ints = {2_000, 8_000})
     void theBytesForANewLogDoNotGrowWithTheNumberOfLogs(int logCount) throws IOException {
         FileStore disk = countingDisk();
-        MetaPropertiesFile meta = new MetaPropertiesFile(disk);
-        meta.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 1));
-        LogInventory inventory = new LogInventory(disk, meta);
-        inventory.allowConversion();
-        inventory.allowAppends();
+        LogInventory inventory = inventoryOn(disk);
         for (int partition = 0; partition < logCount; partition++) {
             inventory.put(entry(partition));
         }
@@ -49,6 +46,38 @@ final class InventoryCostTest {
 
         assertThat(writtenBytes / CHANGES).isLessThan(500);
         assertThat(InventoryStore.entriesIn(disk).orElseThrow()).hasSize(logCount + CHANGES);
+    }
+
+    @Test
+    void logsThatCameAndWentDoNotMakeTheFilesGrow() throws IOException {
+        FileStore disk = new FaultyFileStore();
+        LogInventory inventory = inventoryOn(disk);
+        inventory.put(entry(0));
+        inventory.write();
+
+        long largestBytes = 0;
+        for (int partition = 1; partition <= CHANGES; partition++) {
+            inventory.put(entry(partition));
+            inventory.write();
+            inventory.remove(entry(partition).folder());
+            inventory.write();
+            largestBytes = Math.max(
+                    largestBytes,
+                    Math.max(disk.sizeBytes(InventoryFile.NAME), disk.sizeBytes(InventoryFile.COPY_NAME)));
+        }
+
+        // The files take appended changes up to 64 KiB, and are rewritten then.
+        assertThat(largestBytes).isBetween(64L << 10, 65L << 10);
+        assertThat(InventoryStore.entriesIn(disk).orElseThrow()).containsExactly(entry(0));
+    }
+
+    private static LogInventory inventoryOn(FileStore disk) throws IOException {
+        MetaPropertiesFile meta = new MetaPropertiesFile(disk);
+        meta.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 1));
+        LogInventory inventory = new LogInventory(disk, meta);
+        inventory.allowConversion();
+        inventory.allowAppends();
+        return inventory;
     }
 
     private static InventoryEntry entry(int partition) {
