@@ -51,9 +51,9 @@ public final class QuorumDirectory {
         this.content = content;
     }
 
-    /** Returns whether the directory's {@code meta.properties} is a voter's. A log directory has a file of that name too. */
-    public static boolean hasVoterIdentity(Path dir) throws IOException {
-        return VoterIdentityFile.isVotersIn(dir);
+    /** Returns whether these lines of a {@code meta.properties} are a voter's. A log directory has a file of that name too. */
+    public static boolean isVoterIdentity(List<String> lines) {
+        return VoterIdentityFile.isVoters(lines);
     }
 
     /** Returns whether a voter has ever used the directory. */

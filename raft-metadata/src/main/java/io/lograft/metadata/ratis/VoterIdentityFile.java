@@ -59,8 +59,11 @@ final class VoterIdentityFile {
     /** Returns true if the directory's {@code meta.properties} is a voter's, and not that of a log directory. */
     static boolean isVotersIn(Path dir) throws IOException {
         return Files.exists(dir.resolve(FILE))
-                && Files.readAllLines(dir.resolve(FILE), StandardCharsets.ISO_8859_1)
-                        .contains("format=" + FORMAT);
+                && isVoters(Files.readAllLines(dir.resolve(FILE), StandardCharsets.ISO_8859_1));
+    }
+
+    static boolean isVoters(List<String> lines) {
+        return lines.contains("format=" + FORMAT);
     }
 
     /** Returns empty if neither file exists. Throws if neither is intact, or if they belong to another broker. */

@@ -25,7 +25,7 @@ enum DirectoryKind {
             if (lines.contains("version=0") || lines.contains("version=1")) {
                 return KAFKA;
             }
-            return QuorumDirectory.hasVoterIdentity(directory) ? METADATA : UNKNOWN;
+            return QuorumDirectory.isVoterIdentity(lines) ? METADATA : UNKNOWN;
         } catch (IOException unreadable) {
             return UNKNOWN;
         }
