@@ -35,7 +35,9 @@ record ClusterShape(
             "transaction.state.log.num.partitions", "3",
             "share.coordinator.state.topic.num.partitions", "3",
             "group.min.session.timeout.ms", "100",
-            "group.initial.rebalance.delay.ms", "10");
+            "group.initial.rebalance.delay.ms", "10",
+            // Tests restart brokers one by one. By default, the first would wait ten seconds for the next voter.
+            "metadata.election.wait.ms", "1000");
 
     /** Settings that change what the tests see; the others tune the inside of Kafka's brokers. */
     private static final List<String> SEEN = List.of(
