@@ -7,6 +7,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.kafka.security.SslPrincipalRules;
 import io.lograft.client.tls.PublicFiles;
@@ -47,34 +48,34 @@ class BrokerCertificatesTest {
     private final TestAccess clock = new TestAccess(SecurityMode.REQUIRED);
     private CertificateAuthorityDirectory files;
     private BrokerCertificates certificates;
+    private CertificateAuthenticator authenticator;
 
     @BeforeEach
     void issue(@TempDir Path root) throws IOException {
         files = new CertificateAuthorityDirectory(root);
         files.create(Map.of(1, List.of(), 2, List.of()), Duration.ofDays(40));
-        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
+        read(CertificateSubjectMapper.WHOLE_SUBJECT);
     }
 
-    private BrokerCertificates read(CertificateSubjectMapper names) throws IOException {
-        return new BrokerCertificates(
+    private void read(CertificateSubjectMapper names) throws IOException {
+        certificates = new BrokerCertificates(
                 new TlsFiles(files.broker(1), BrokerCertificates.requirementsFor(new BrokerId(1))),
                 new PublicFiles(files.broker(1)),
-                names,
-                clock.authorizer::image,
                 clock);
+        authenticator = new CertificateAuthenticator(certificates, names, clock.authorizer::image, clock);
     }
 
     @Test
     void onlyLograftsOwnAuthorityNamesUsersByTheirCommonName() throws Exception {
         TlsFiles.Own company = trustCompany();
-        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
+        read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
         assertThat(userOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR)))
                 .isEqualTo("admin");
         assertThat(userOf(new CertificateIssuer(company).user("admin", CertificateIssuer.newKeys(), YEAR)))
                 .isEqualTo("CN=admin");
         assertThat(userOf(signed("CN=admin,OU=Wiki,O=Shop", company))).isEqualTo("CN=admin,OU=Wiki,O=Shop");
-        assertThat(certificates.adviceOnNames().orElseThrow())
+        assertThat(authenticator.adviceOnNames().orElseThrow())
                 .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
     }
 
@@ -83,43 +84,44 @@ class BrokerCertificatesTest {
         TlsFiles.Own alice = signed("CN=alice,O=Shop", trustCompany());
         TlsFiles.Own partner = signed("CN=Root,O=Partner", null);
         new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(partner);
-        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
+        read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         assertThat(userOf(alice)).isEqualTo("alice");
         assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
-        assertThat(certificates.upgradeBlockedReason().orElseThrow())
+        assertThat(authenticator.upgradeBlockedReason().orElseThrow())
                 .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
 
-        BrokerCertificates chosen = read(new SslPrincipalRules("DEFAULT"));
+        CertificateAuthenticator chosen = new CertificateAuthenticator(
+                certificates, new SslPrincipalRules("DEFAULT"), clock.authorizer::image, clock);
         assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
         assertThat(chosen.upgradeBlockedReason()).isEmpty();
 
         clock.raiseMetadataVersion(Feature.CERTIFICATE_SUBJECTS.version());
         assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
-        assertThat(certificates.upgradeBlockedReason()).isEmpty();
+        assertThat(authenticator.upgradeBlockedReason()).isEmpty();
     }
 
     @Test
     void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(certificates.upgradeBlockedReason()).isEmpty();
+        assertThat(authenticator.upgradeBlockedReason()).isEmpty();
     }
 
     @Test
     void aConnectionGetsNoNameThatTheFirstMetadataCouldChange() throws Exception {
         SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
         SSLSession admin = sessionOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR));
-        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
+        read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
-        assertThat(certificates.identify(admin, "").name()).isEqualTo("admin");
-        assertThatThrownBy(() -> certificates.identify(alice, ""))
+        assertThat(authenticator.identify(admin, "").name()).isEqualTo("admin");
+        assertThatThrownBy(() -> authenticator.identify(alice, ""))
                 .isInstanceOfSatisfying(
                         RequestFailedException.class,
                         refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
 
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(certificates.identify(alice, "").name()).isEqualTo("alice");
+        assertThat(authenticator.identify(alice, "").name()).isEqualTo("alice");
     }
 
     /** A session that knows only its peer's certificates. */
@@ -137,8 +139,9 @@ class BrokerCertificatesTest {
         X509Certificate admin = new CertificateIssuer(impostor)
                 .user("admin", CertificateIssuer.newKeys(), YEAR)
                 .certificate();
+        read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
-        assertThat(read(CertificateSubjectMapper.WHOLE_SUBJECT)
+        assertThat(authenticator
                         .identify(List.of(admin, impostor.certificate()), "")
                         .name())
                 .isEqualTo("CN=admin");
@@ -147,7 +150,7 @@ class BrokerCertificatesTest {
     @Test
     void kafkasRulesNameTheUsersOfOtherAuthorities() throws Exception {
         TlsFiles.Own company = trustCompany();
-        certificates = read(new SslPrincipalRules("RULE:^CN=([^,]+),OU=Prod,O=Shop$/$1/L"));
+        read(new SslPrincipalRules("RULE:^CN=([^,]+),OU=Prod,O=Shop$/$1/L"));
 
         assertThat(userOf(signed("CN=App,OU=Prod,O=Shop", company))).isEqualTo("app");
         assertThat(userOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR)))
@@ -156,7 +159,7 @@ class BrokerCertificatesTest {
                 .hasMessageContaining("no rule");
         assertThatThrownBy(() -> userOf(signed("CN=broker-1,OU=Prod,O=Shop", company)))
                 .hasMessageContaining("reserved");
-        assertThat(certificates.adviceOnNames()).isEmpty();
+        assertThat(authenticator.adviceOnNames()).isEmpty();
     }
 
     @Test
@@ -188,7 +191,7 @@ class BrokerCertificatesTest {
     }
 
     private String userOf(TlsFiles.Own holder) throws CertificateException {
-        return certificates.identify(holder.chain(), "").name();
+        return authenticator.identify(holder.chain(), "").name();
     }
 
     /** Adds a company's authority to the broker's {@code ca.crt}. */
@@ -222,14 +225,14 @@ class BrokerCertificatesTest {
         new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(company.authority());
         certificates.tick();
 
-        assertThat(certificates
+        assertThat(authenticator
                         .identify(
                                 company.user("admin", CertificateIssuer.newKeys(), YEAR)
                                         .chain(),
                                 "")
                         .name())
                 .isEqualTo("CN=admin");
-        assertThat(certificates
+        assertThat(authenticator
                         .identify(
                                 company.broker(2, List.of(), CertificateIssuer.newKeys(), YEAR)
                                         .chain(),
@@ -246,7 +249,7 @@ class BrokerCertificatesTest {
                         .user("admin", CertificateIssuer.newKeys(), YEAR)
                         .certificate(),
                 alice.certificate());
-        assertThatThrownBy(() -> certificates.identify(chain, "")).isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> authenticator.identify(chain, "")).isInstanceOf(CertificateException.class);
     }
 
     @Test
@@ -299,19 +302,36 @@ class BrokerCertificatesTest {
         new CredentialFiles(files.user("alice")).writeKeyAndCertificate(alice);
         clock.pass(Duration.ofDays(59).toMillis());
         userOf(alice);
-        assertThat(certificates.users().note()).isEmpty();
+        assertThat(authenticator.users().note()).isEmpty();
 
         clock.pass(Duration.ofDays(2).toMillis());
         userOf(alice);
         Instant now = Instant.ofEpochMilli(clock.wallMs());
-        assertThat(certificates.users().note())
+        assertThat(authenticator.users().note())
                 .contains("alice at " + alice.certificate().getNotAfter().toInstant());
         assertThat(files.issuedExpiryNotes(now)).anyMatch(note -> note.contains("users/alice"));
         assertThat(new CertificateAuthorityDirectory(files.user("alice")).ownExpiryNotes(now))
                 .hasSize(1);
 
         userOf(files.issuer().user("alice", CertificateIssuer.newKeys(), YEAR));
-        assertThat(certificates.users().names()).isEmpty();
+        assertThat(authenticator.users().names()).isEmpty();
+    }
+
+    @Test
+    void aUserWhoStaysAwayForAWeekIsNoLongerNamed() throws Exception {
+        CertificateIssuer.Validity quarter =
+                CertificateIssuer.Validity.lasting(CertificateAuthorityDirectory.USER_VALIDITY);
+        TlsFiles.Own alice = files.issuer().user("alice", CertificateIssuer.newKeys(), quarter);
+        clock.pass(Duration.ofDays(61).toMillis());
+        userOf(alice);
+
+        clock.pass(Duration.ofDays(6).toMillis());
+        authenticator.tick();
+        assertThat(authenticator.users().names()).containsExactly("alice");
+
+        clock.pass(Duration.ofDays(2).toMillis());
+        authenticator.tick();
+        assertThat(authenticator.users().names()).isEmpty();
     }
 
     @Test

@@ -4,7 +4,7 @@ import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.access.login.IdTokenCheck;
 import java.util.Optional;
@@ -22,17 +22,17 @@ public final class HttpAuthenticator {
 
     private final CredentialAuthenticator credentialAuth;
     private final BrokerAuthorizer authorizer;
-    private final Optional<BrokerCertificates> certificates;
+    private final Optional<CertificateAuthenticator> certificateAuth;
     private final ConsoleSessions sessions;
 
     public HttpAuthenticator(
             ConsoleSessions sessions,
             CredentialAuthenticator credentialAuth,
-            Optional<BrokerCertificates> certificates) {
+            Optional<CertificateAuthenticator> certificateAuth) {
         this.sessions = sessions;
         this.credentialAuth = credentialAuth;
         this.authorizer = credentialAuth.authorizer();
-        this.certificates = certificates;
+        this.certificateAuth = certificateAuth;
     }
 
     public boolean isEnforcing() {
@@ -73,7 +73,7 @@ public final class HttpAuthenticator {
         return CompletableFuture.completedFuture(link.session()
                 .map(tls -> cookie.flatMap(sessions::find)
                         .map(who -> who.at(link.host()))
-                        .orElseGet(() -> certificates.orElseThrow().identify(tls, link.host())))
+                        .orElseGet(() -> certificateAuth.orElseThrow().identify(tls, link.host())))
                 .orElse(CallerIdentity.anonymous(link.host())));
     }
 

@@ -5,6 +5,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.LiveTrust;
@@ -51,6 +52,7 @@ public final class BrokerTls {
     }
 
     private final BrokerCertificates certificates;
+    private final CertificateAuthenticator certificateAuth;
     private final CredentialAuthenticator credentialAuth;
     private final SslContext grpc;
     private final SslContext kafka;
@@ -58,9 +60,13 @@ public final class BrokerTls {
     private final SslContext dialling;
 
     public BrokerTls(
-            BrokerCertificates certificates, CredentialAuthenticator credentialAuth, TlsVersionsAndCiphers choice)
+            BrokerCertificates certificates,
+            CertificateAuthenticator certificateAuth,
+            CredentialAuthenticator credentialAuth,
+            TlsVersionsAndCiphers choice)
             throws SSLException {
         this.certificates = certificates;
+        this.certificateAuth = certificateAuth;
         this.credentialAuth = credentialAuth;
         // A TLS handshake proves possession of the key, but cannot explain a rejection. So the gRPC interceptor checks
         // the certificate.
@@ -84,7 +90,7 @@ public final class BrokerTls {
     private class KnownClients implements LiveTrust.Clients {
         @Override
         public void check(List<X509Certificate> chain) throws CertificateException {
-            certificates.identify(chain, "");
+            certificateAuth.identify(chain, "");
         }
     }
 
@@ -95,8 +101,8 @@ public final class BrokerTls {
                 .sessionTimeout(1);
     }
 
-    public BrokerCertificates certificates() {
-        return certificates;
+    public CertificateAuthenticator certificateAuth() {
+        return certificateAuth;
     }
 
     SslContext dialling() {
@@ -199,7 +205,7 @@ public final class BrokerTls {
     private void closeWhenInvalid(Channel connection, SSLSession session) {
         AtomicBoolean isClosing = new AtomicBoolean();
         Runnable check = () -> {
-            if (!isClosing.get() && certificates.holder(session).isEmpty()) {
+            if (!isClosing.get() && certificateAuth.holder(session).isEmpty()) {
                 isClosing.set(true);
                 ConnectionCloser.closeLapsed(connection);
             }

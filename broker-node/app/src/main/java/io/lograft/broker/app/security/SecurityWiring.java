@@ -10,6 +10,7 @@ import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.PlaintextBrokerAllowList;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.access.login.JwtAuthenticator;
 import io.lograft.broker.access.login.UserCertificateExpiryTracker;
@@ -89,6 +90,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final SecurityMode mode;
     private final Optional<Path> directory;
     private final Optional<BrokerCertificates> certificates;
+    private final Optional<CertificateAuthenticator> certificateAuth;
     private final Optional<AsyncAuditSink> auditOutput;
     private final BrokerAuthorizer authorizer;
     private final EventLoop loop;
@@ -122,7 +124,13 @@ public final class SecurityWiring implements AutoCloseable {
                 .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
                         .filter(Files::isDirectory)
                         .orElse(named));
-        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
+        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config)) : Optional.empty();
+        certificateAuth = certificates.map(
+                own -> new CertificateAuthenticator(own, security.subjectNames(), image, Clock.SYSTEM));
+        certificateAuth
+                .flatMap(CertificateAuthenticator::adviceOnNames)
+                .ifPresent(
+                        advice -> LoggerFactory.getLogger(SecurityWiring.class).warn("{}", advice));
         auditOutput = directory.isPresent()
                 ? Optional.of(new AsyncAuditSink(new BrokerDirectoryLayout(config).auditFile()))
                 : Optional.empty();
@@ -149,7 +157,8 @@ public final class SecurityWiring implements AutoCloseable {
         renewalTickets = new RenewalTickets(config.brokerId());
         sasl = new SaslWiring(config, credentialAuth, passwordWorker);
         tls = certificates.isPresent()
-                ? Optional.of(new BrokerTls(certificates.get(), credentialAuth, security.tls()))
+                ? Optional.of(new BrokerTls(
+                        certificates.get(), certificateAuth.orElseThrow(), credentialAuth, security.tls()))
                 : Optional.empty();
         ConnectionAdmission admission = new ConnectionAdmission(
                 connections,
@@ -160,17 +169,14 @@ public final class SecurityWiring implements AutoCloseable {
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         statusPoller = new SecurityStatusPoller(config, image, transport);
         sessions = new ConsoleSessions(config.brokerId(), authorizer, statusPoller.peers());
-        authenticator = new HttpAuthenticator(sessions, credentialAuth, certificates);
+        authenticator = new HttpAuthenticator(sessions, credentialAuth, certificateAuth);
     }
 
-    private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
-            throws ConfigException {
+    private static BrokerCertificates read(Path directory, BrokerConfig config) throws ConfigException {
         try {
             BrokerCertificates read = new BrokerCertificates(
                     new TlsFiles(directory, BrokerCertificates.requirementsFor(config.brokerId())),
                     new PublicFiles(directory),
-                    config.security().subjectNames(),
-                    image,
                     Clock.SYSTEM);
             String algorithm = read.content().own().orElseThrow().key().getAlgorithm();
             if (!config.security().tls().fits(algorithm)) {
@@ -178,9 +184,6 @@ public final class SecurityWiring implements AutoCloseable {
                         "ssl.cipher.suites has no suite that fits ssl.enabled.protocols and this broker's " + algorithm
                                 + " key");
             }
-            read.adviceOnNames()
-                    .ifPresent(advice ->
-                            LoggerFactory.getLogger(SecurityWiring.class).warn("{}", advice));
             return read;
         } catch (IOException unusable) {
             throw new ConfigException("security.dir cannot be used: " + unusable.getMessage());
@@ -213,7 +216,8 @@ public final class SecurityWiring implements AutoCloseable {
         auditOutput.ifPresent(AsyncAuditSink::retry);
         sasl.tick(metrics, fileWorker);
         certificates.ifPresent(own -> fileWorker.execute(own::tick));
-        certificates.ifPresent(own -> meter(own.users(), metrics));
+        certificateAuth.ifPresent(auth -> fileWorker.execute(auth::tick));
+        certificateAuth.ifPresent(auth -> meter(auth.users(), metrics));
         if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldPoll()) {
             statusPoller
                     .pollEach()
@@ -251,7 +255,7 @@ public final class SecurityWiring implements AutoCloseable {
     public GrpcAuthInterceptor newGate(LeaderReadinessGate leaderWaits) {
         return new GrpcAuthInterceptor(
                 credentialAuth,
-                certificates,
+                certificateAuth,
                 transport.proxiedAddresses(),
                 broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
                 leaderWaits,
@@ -321,6 +325,7 @@ public final class SecurityWiring implements AutoCloseable {
         return certificates
                 .map(own -> quorum.securedBy(new Voters(
                         own,
+                        certificateAuth.orElseThrow(),
                         mode == SecurityMode.REQUIRED,
                         plaintextPeers,
                         config.security().tls().versions(),
@@ -330,6 +335,7 @@ public final class SecurityWiring implements AutoCloseable {
 
     private record Voters(
             BrokerCertificates certificates,
+            CertificateAuthenticator certificateAuth,
             boolean dialsTls,
             PlaintextBrokerAllowList peers,
             List<String> versions,
@@ -347,7 +353,10 @@ public final class SecurityWiring implements AutoCloseable {
 
         @Override
         public boolean isBroker(SSLSession session) {
-            return certificates.holder(session).filter(CallerIdentity::isBroker).isPresent();
+            return certificateAuth
+                    .holder(session)
+                    .filter(CallerIdentity::isBroker)
+                    .isPresent();
         }
 
         @Override
@@ -388,9 +397,9 @@ public final class SecurityWiring implements AutoCloseable {
                         certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
                 // The health checks are public, so only this response names users.
                 .setNote(joined(
-                        note(), certificates.map(own -> own.users().note()).orElse("")))
-                .setUpgradeObstacle(certificates
-                        .flatMap(BrokerCertificates::upgradeBlockedReason)
+                        note(), certificateAuth.map(auth -> auth.users().note()).orElse("")))
+                .setUpgradeObstacle(certificateAuth
+                        .flatMap(CertificateAuthenticator::upgradeBlockedReason)
                         .orElse(""))
                 .addAllAnonymousHosts(authorizer.anonymousHosts())
                 .addAllPlaintextClients(sasl.plaintextClients())

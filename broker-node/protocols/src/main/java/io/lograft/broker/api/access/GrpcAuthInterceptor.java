@@ -18,7 +18,7 @@ import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
@@ -62,7 +62,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
 
     private final BrokerAuthorizer authorizer;
     private final CredentialAuthenticator credentialAuth;
-    private final Optional<BrokerCertificates> certificates;
+    private final Optional<CertificateAuthenticator> certificateAuth;
     private final ProxiedClientAddresses proxiedAddresses;
     private final IntPredicate mayUsePlaintext;
     private final LeaderReadinessGate leaderWaits;
@@ -78,7 +78,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
      */
     public GrpcAuthInterceptor(
             CredentialAuthenticator credentialAuth,
-            Optional<BrokerCertificates> certificates,
+            Optional<CertificateAuthenticator> certificateAuth,
             ProxiedClientAddresses proxiedAddresses,
             IntPredicate mayUsePlaintext,
             LeaderReadinessGate leaderWaits,
@@ -86,7 +86,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
             EventLoop timers) {
         this.authorizer = credentialAuth.authorizer();
         this.credentialAuth = credentialAuth;
-        this.certificates = certificates;
+        this.certificateAuth = certificateAuth;
         this.proxiedAddresses = proxiedAddresses;
         this.mayUsePlaintext = mayUsePlaintext;
         this.leaderWaits = leaderWaits;
@@ -125,7 +125,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<CallerIdentity> certified = new Lazy<>(() -> session == null
                 ? bySasl.orElseGet(() -> CallerIdentity.anonymous(host))
-                : certificates.orElseThrow().identify(session, host));
+                : certificateAuth.orElseThrow().identify(session, host));
         return connection.toBuilder()
                 .set(PEER, new Peer(host, session != null, certified, meters))
                 .build();
@@ -250,11 +250,11 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                     headers,
                     identity,
                     user -> authorizer.acls().passwords(user),
-                    chain -> certificates.orElseThrow().watch(chain));
+                    chain -> certificateAuth.orElseThrow().watch(chain));
         }
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         return identity.proof() == CallerIdentity.Proof.CERTIFICATE && session != null
-                ? new CallCredential(identity, certificates.map(own -> own.certificateOf(session)), false)
+                ? new CallCredential(identity, certificateAuth.map(auth -> auth.certificateOf(session)), false)
                 : CallCredential.of(identity);
     }
 

@@ -38,8 +38,9 @@ public final class KafkaChannelInitializer {
                 () -> authenticator.needsAuthentication() ? authenticator.messageBytesMax() : frameBytesMax,
                 authenticator::expectsRawSasl);
         KafkaConnection calls = new KafkaConnection(handler, frames, decoder, listener, authenticator);
-        tls.ifPresent(keys ->
-                connection.pipeline().addLast(keys.forKafka(), new KafkaCredentialMonitor(calls, keys.certificates())));
+        tls.ifPresent(keys -> connection
+                .pipeline()
+                .addLast(keys.forKafka(), new KafkaCredentialMonitor(calls, keys.certificateAuth())));
         connection.pipeline().addLast(decoder, calls);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
 import io.lograft.broker.access.BrokerAuthorizer;
-import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.transport.BrokerTls;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  */
 final class KafkaCredentialMonitor extends ChannelInboundHandlerAdapter {
     private final KafkaConnection connection;
-    private final BrokerCertificates certificates;
+    private final CertificateAuthenticator certificateAuth;
     private Future<?> ticker;
 
-    KafkaCredentialMonitor(KafkaConnection connection, BrokerCertificates certificates) {
+    KafkaCredentialMonitor(KafkaConnection connection, CertificateAuthenticator certificateAuth) {
         this.connection = connection;
-        this.certificates = certificates;
+        this.certificateAuth = certificateAuth;
     }
 
     @Override
@@ -47,7 +47,7 @@ final class KafkaCredentialMonitor extends ChannelInboundHandlerAdapter {
         if (event instanceof SslHandshakeCompletionEvent) {
             BrokerTls.sessionOf(context.channel())
                     .ifPresent(session ->
-                            connection.authenticator().encrypted(host -> certificates.identify(session, host)));
+                            connection.authenticator().encrypted(host -> certificateAuth.identify(session, host)));
         }
         context.fireUserEventTriggered(event);
     }
