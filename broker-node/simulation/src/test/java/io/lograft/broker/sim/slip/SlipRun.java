@@ -125,7 +125,8 @@ final class SlipRun {
 
     private void takeBack(List<SlipOperator> operators) throws IOException {
         stop(stopped, slip.writesElsewhere() ? Stop.KILL : anyStop());
-        for (SlipOperator operator : operators) {
+        // One operator may have moved a folder that another has put there.
+        for (SlipOperator operator : operators.reversed()) {
             operator.takeBack();
         }
         start();
