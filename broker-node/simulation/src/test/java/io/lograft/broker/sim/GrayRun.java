@@ -32,7 +32,7 @@ final class GrayRun {
     /** What goes wrong, after which time the clients must no longer notice it, and what the verdicts may say. */
     enum Ailment {
         SLOW_DISK(15_000, 1, "an fsync .* takes"),
-        STUTTERING_DISK(15_000, 1, "an fsync .* takes"),
+        STUTTERING_DISK(15_000, 1, "(an fsync|a file operation) .* takes"),
         SLOW_WRITES(15_000, 1, "a write .* takes"),
         SLOW_LINKS(15_000, 1, "its link .* is slow"),
         PAUSES(15_000, 1, "its process pauses"),

@@ -37,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +60,12 @@ public final class SimProcess implements SimThreads.Processor {
     private static final int TAIL_BYTES_MAX = 4_096;
 
     private static final long JOURNAL_AGE_MS = 2_000;
+
+    /** The threads that a stuck disk holds up, with the operation that the disk's timer shows meanwhile. */
+    private static final Map<String, DiskOperationTimer.Kind> DISK_OPERATIONS = Map.of(
+            "flush", DiskOperationTimer.Kind.FSYNC,
+            "storage", DiskOperationTimer.Kind.OTHER,
+            "log-change", DiskOperationTimer.Kind.OTHER);
 
     /** The defaults, but for a probation that fits into a run. */
     private static final SickBrokerDetectionSettings HEALTH = new SickBrokerDetectionSettings(true, 3_000, 100, 4_000);
@@ -197,8 +204,7 @@ public final class SimProcess implements SimThreads.Processor {
     public boolean isHeld(String thread) {
         return isPaused()
                 || (machine.areSocketsUnread() && thread.startsWith("partition"))
-                || (machine.isDiskStuck()
-                        && (thread.equals("flush") || thread.equals("storage") || thread.equals("log-change")));
+                || (machine.isDiskStuck() && DISK_OPERATIONS.containsKey(thread));
     }
 
     @Override
@@ -219,10 +225,10 @@ public final class SimProcess implements SimThreads.Processor {
     @Override
     public Runnable timed(String thread, Runnable task) {
         boolean isSlowWrite = machine.areWritesSlow() && thread.startsWith("partition");
-        if (!isSlowWrite && !thread.equals("flush")) {
+        DiskOperationTimer.Kind kind = isSlowWrite ? DiskOperationTimer.Kind.WRITE : DISK_OPERATIONS.get(thread);
+        if (kind == null) {
             return task;
         }
-        DiskOperationTimer.Kind kind = isSlowWrite ? DiskOperationTimer.Kind.WRITE : DiskOperationTimer.Kind.FSYNC;
         List<DiskOperationTimer.Running> operations = machine.logDirectories().stream()
                 .map(disk -> disk.timer().begin(kind, 0))
                 .toList();
