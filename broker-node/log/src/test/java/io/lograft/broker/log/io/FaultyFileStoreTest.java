@@ -9,6 +9,7 @@ import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +57,8 @@ final class FaultyFileStoreTest extends FileStoreContract {
             AtomicFileIo.replace(store, "a", new byte[] {7});
             LogFile file = store.open("a", OpenMode.WRITE);
             file.write(1, ByteBuffer.wrap(new byte[100]));
-            store.crash(Loss.SOME, seed);
+            // The first draw of Random hardly differs between neighbouring seeds.
+            store.crash(Loss.SOME, new SplittableRandom(seed).nextLong());
             long size = store.sizeBytes("a");
             assertThat(size).isBetween(1L, 101L);
             wasTorn |= size > 1 && size < 101;
