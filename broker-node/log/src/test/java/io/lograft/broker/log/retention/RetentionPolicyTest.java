@@ -159,7 +159,7 @@ class RetentionPolicyTest {
                 .isZero();
     }
 
-    /** Over random logs: what is decided is a boundary of segments, and what stays meets every limit. */
+    /** Over random logs: the new start is a boundary of segments, and each segment before it exceeds a limit. */
     @Test
     @Tag("seeded")
     void everyDeletedSegmentExceedsTheTimeOrSizeLimit() {
@@ -177,16 +177,15 @@ class RetentionPolicyTest {
             long start = start(retention, highWatermark);
             assertThat(start % 10).as("seed " + seed).isZero();
             assertThat(start).as("seed " + seed).isLessThanOrEqualTo(highWatermark);
-            List<SegmentRetentionInfo> kept = segments.stream()
-                    .filter(segment -> segment.baseOffset() >= start)
-                    .toList();
-            long keptBytes =
-                    kept.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();
-            for (SegmentRetentionInfo gone : segments.subList(0, segments.size() - kept.size())) {
+            long laterBytes =
+                    segments.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();
+            for (SegmentRetentionInfo gone : segments.subList(0, Math.toIntExact(start / 10))) {
+                // A later segment counts for the size although it goes too, for its age.
+                laterBytes -= gone.sizeBytes();
                 boolean isYoung = NOW_MS - gone.maxTimestampMs() < retention.ms()
                         && NOW_MS - gone.lastAppendMs() < retention.ms();
                 assertThat((retention.ms() >= 0 && !isYoung)
-                                || (retention.bytes() >= 0 && keptBytes >= retention.bytes()))
+                                || (retention.bytes() >= 0 && laterBytes >= retention.bytes()))
                         .as("seed " + seed)
                         .isTrue();
             }
