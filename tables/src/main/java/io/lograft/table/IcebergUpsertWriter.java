@@ -128,22 +128,22 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private void writeRows() throws IOException {
         List<NewestChanges.Row> incomplete = new ArrayList<>();
         for (NewestChanges.Row row : changes.rows()) {
-            if (row.storedColumns().isEmpty() || changes.storedRowFor(row).isEmpty()) {
+            if (row.storedColumns().isEmpty() || row.stored().isEmpty()) {
                 add(new Pending(row, Map.of()));
             } else {
                 incomplete.add(row);
             }
         }
-        incomplete.sort(Comparator.comparing(this::storedRowFor, StoredRow.BY_PLACE));
+        incomplete.sort(Comparator.comparing(IcebergUpsertWriter::storedRowOf, StoredRow.BY_PLACE));
         delta.readValues(
-                incomplete.stream().map(this::storedRowFor).toList(),
+                incomplete.stream().map(IcebergUpsertWriter::storedRowOf).toList(),
                 incomplete.stream().flatMap(row -> row.storedColumns().stream()).collect(Collectors.toSet()),
                 (index, stored) -> add(withValuesOf(stored, incomplete.get(index))));
         flush();
     }
 
-    private StoredRow storedRowFor(NewestChanges.Row row) {
-        return changes.storedRowFor(row).orElseThrow();
+    private static StoredRow storedRowOf(NewestChanges.Row row) {
+        return row.stored().orElseThrow();
     }
 
     private static Pending withValuesOf(Record stored, NewestChanges.Row row) {

@@ -220,15 +220,54 @@ class UpsertTableTest {
         rig.commit();
         for (int attempt = 0; attempt < 2; attempt++) {
             change(0, "d", 1, null);
-            rig.produce(
-                    1,
-                    ++timeMs,
-                    DebeziumRecords.key("int32", 2),
-                    DebeziumRecords.change(COLUMNS, "c", row(2, "ada", LEFT_OUT), timeMs * 1_000),
-                    DebeziumRecords.formerKey(1));
+            createRow2FromRow1(1);
 
             assertThat(rig.rows()).containsExactly("id=2 name=ada body=long");
         }
+    }
+
+    /** Sends the second record of an update of the primary key. */
+    private void createRow2FromRow1(int partition) {
+        rig.produce(
+                partition,
+                ++timeMs,
+                DebeziumRecords.key("int32", 2),
+                DebeziumRecords.change(COLUMNS, "c", row(2, "ada", LEFT_OUT), timeMs * 1_000),
+                DebeziumRecords.formerKey(1));
+    }
+
+    /** The table has the newer of two values of row 1, and the record with the older one is still unread. */
+    private void overtakeAValue() throws IOException {
+        change(0, "c", 1, row(1, "ada", "older"));
+        change(1, "u", 1, row(1, "ada", "newer"));
+        rig.commitOnly(partition -> partition == 1);
+    }
+
+    @Test
+    void anUpdateKeepsTheStoredValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
+        overtakeAValue();
+        change(1, "u", 1, row(1, "bob", LEFT_OUT));
+
+        assertThat(rig.rows()).containsExactly("id=1 name=bob body=newer");
+    }
+
+    @Test
+    void anUpdateOfThePrimaryKeyKeepsTheStoredValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
+        overtakeAValue();
+        change(1, "d", 1, null);
+        createRow2FromRow1(1);
+
+        assertThat(rig.rows()).containsExactly("id=2 name=ada body=newer");
+    }
+
+    @Test
+    void anOlderRecordDoesNotStandInForAValueThatTheTableHasDeleted() throws IOException {
+        overtakeAValue();
+        change(1, "d", 1, null);
+        rig.commitOnly(partition -> partition == 1);
+        createRow2FromRow1(1);
+
+        assertThat(rig.rows()).singleElement().asString().startsWith("id=2 name=ada _error=");
     }
 
     @Test

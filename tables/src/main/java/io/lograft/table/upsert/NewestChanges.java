@@ -34,10 +34,9 @@ public final class NewestChanges {
      * A row to write, and where the values are that its change leaves out.
      *
      * @param holders the earlier changes of the round that have such values, by column id
-     * @param storedKeys the other values are in the first stored row that has one of these keys
-     * @param first the change of the round that follows that stored row
+     * @param stored the row that has the other values, if the table has it
      */
-    public record Row(RowChange change, Map<Integer, RowChange> holders, List<ByteBuffer> storedKeys, RowChange first) {
+    public record Row(RowChange change, Map<Integer, RowChange> holders, Optional<StoredRow> stored) {
         /** Returns the ids of the columns that come from a stored row. */
         public List<Integer> storedColumns() {
             return change.leftOut().stream()
@@ -46,22 +45,37 @@ public final class NewestChanges {
         }
     }
 
+    /**
+     * A row as one change of the round has left it.
+     *
+     * @param previous null unless the change leaves out values, and directly follows that row
+     * @param storedKeys the earliest of these versions follows the first stored row that has one of these keys
+     */
+    private record Version(RowChange change, Version previous, List<ByteBuffer> storedKeys) {}
+
     /** What is known about one key. */
     private static final class KeyState {
         /** The newest change of the round. Null if only the key's stored row is of interest. */
         RowChange change;
 
         /** The newest row of the round. It outlasts a deletion, because the row may continue under another key. */
-        Row row;
+        Version row;
 
         /** Null unless the table has a row. */
         StoredRow stored;
 
-        boolean hasNewerDeletion;
+        /** Those of earlier rounds. */
+        List<ChangeOrder> deletions = List.of();
+
+        /** Returns true if the table has a newer change of this key, which is possible if the key has moved. */
+        boolean isOutdated(RowChange own) {
+            return stored == null
+                    ? !deletions.stream().allMatch(own.order()::replaces)
+                    : !own.order().replaces(stored.order());
+        }
 
         boolean isNewest() {
-            return change != null
-                    && (stored == null ? !hasNewerDeletion : change.order().replaces(stored.order()));
+            return change != null && !isOutdated(change);
         }
     }
 
@@ -161,7 +175,7 @@ public final class NewestChanges {
      * A row that gets another key takes its values from the former key. If the new key has a row already, Debezium has
      * repeated the change after a restart, and that row has the values.
      */
-    private Row rowOf(RowChange change, KeyState own) {
+    private Version rowOf(RowChange change, KeyState own) {
         boolean hasRow = own != null && own.change.kind() == RowChange.Kind.UPSERT;
         KeyState source = hasRow ? own : states.get(change.formerKey());
         if (change.leftOut().isEmpty()
@@ -170,15 +184,9 @@ public final class NewestChanges {
                 || !followsDirectly(change, source.row.change().order())) {
             List<ByteBuffer> keys =
                     own == null ? List.of(change.key(), change.formerKey()) : List.of(change.formerKey());
-            return new Row(change, Map.of(), keys, change);
+            return new Version(change, null, keys);
         }
-        RowChange previous = source.row.change();
-        Map<Integer, RowChange> holders = new HashMap<>(source.row.holders());
-        holders.keySet().retainAll(change.leftOut());
-        change.leftOut().stream()
-                .filter(column -> !previous.leftOut().contains(column))
-                .forEach(column -> holders.put(column, previous));
-        return new Row(change, holders, source.row.storedKeys(), source.row.first());
+        return new Version(change, source.row, source.row.storedKeys());
     }
 
     /** Returns true if the row is older than the change, and no unread record can lie between them. */
@@ -225,36 +233,50 @@ public final class NewestChanges {
     /** Notes that an earlier round has deleted the key. The key is not kept. */
     public void noteDeletedKey(ByteBuffer key, ChangeOrder deletion) {
         KeyState state = states.get(key);
-        if (state != null && state.change != null && !state.change.order().replaces(deletion)) {
-            state.hasNewerDeletion = true;
+        if (state != null) {
+            state.deletions =
+                    Stream.concat(state.deletions.stream(), Stream.of(deletion)).toList();
         }
     }
 
     /** Returns the rows to write, in the order of their keys. */
     public List<Row> rows() {
         return newest().filter(state -> state.change.kind() == RowChange.Kind.UPSERT)
-                .map(NewestChanges::withoutOutdatedHolders)
+                .map(state -> findValues(state.row))
                 .toList();
     }
 
-    /** If a key has moved, the stored row can be newer than some of the round's changes. */
-    private static Row withoutOutdatedHolders(KeyState state) {
-        if (state.stored == null || state.row.holders().isEmpty()) {
-            return state.row;
+    /** Goes back through a row's versions for the values that are left out. The table stands in for an outdated version. */
+    private Row findValues(Version newest) {
+        if (newest.change().leftOut().isEmpty()) {
+            return new Row(newest.change(), Map.of(), Optional.empty());
         }
-        Map<Integer, RowChange> holders = new HashMap<>(state.row.holders());
-        holders.values()
-                .removeIf(holder -> holder.key().equals(state.change.key())
-                        && !holder.order().replaces(state.stored.order()));
-        return new Row(state.change, holders, state.row.storedKeys(), state.row.first());
+        Map<Integer, RowChange> holders = new HashMap<>();
+        Version first = newest;
+        while (first.previous() != null && !isOutdated(first.previous().change())) {
+            first = first.previous();
+            for (int column : newest.change().leftOut()) {
+                if (!first.change().leftOut().contains(column)) {
+                    holders.putIfAbsent(column, first.change());
+                }
+            }
+        }
+        List<ByteBuffer> storedKeys = first.previous() == null
+                ? first.storedKeys()
+                : List.of(first.previous().change().key());
+        return new Row(newest.change(), holders, storedRowBefore(first.change(), storedKeys));
     }
 
-    /** Returns the stored row that has the {@link Row#storedColumns}, if the table has it. */
-    public Optional<StoredRow> storedRowFor(Row row) {
-        return row.storedKeys().stream()
+    private boolean isOutdated(RowChange change) {
+        KeyState state = states.get(change.key());
+        return state != null && state.isOutdated(change);
+    }
+
+    private Optional<StoredRow> storedRowBefore(RowChange change, List<ByteBuffer> keys) {
+        return keys.stream()
                 .flatMap(key -> Stream.ofNullable(states.get(key).stored))
                 .findFirst()
-                .filter(stored -> followsDirectly(row.first(), stored.order()));
+                .filter(stored -> followsDirectly(change, stored.order()));
     }
 
     /** Returns the changes that leave their keys without a row, in the order of their keys. */
