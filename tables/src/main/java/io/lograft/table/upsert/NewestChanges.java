@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.apache.iceberg.types.Comparators;
 
@@ -49,7 +50,7 @@ public final class NewestChanges {
      * A row as one change of the round has left it.
      *
      * @param previous null unless the change leaves out values, and directly follows that row
-     * @param storedKeys the earliest of these versions follows the first stored row that has one of these keys
+     * @param storedKeys without a usable previous version, the values are in the first stored row that has one of these keys
      */
     private record Version(RowChange change, Version previous, List<ByteBuffer> storedKeys) {}
 
@@ -64,8 +65,17 @@ public final class NewestChanges {
         /** Null unless the table has a row. */
         StoredRow stored;
 
-        /** Those of earlier rounds. */
+        /** The newest deletion of earlier rounds in each partition. */
         List<ChangeOrder> deletions = List.of();
+
+        void noteDeletion(ChangeOrder deletion) {
+            Map<Integer, ChangeOrder> newest = new HashMap<>(Map.of(deletion.partition(), deletion));
+            for (ChangeOrder known : deletions) {
+                newest.merge(
+                        known.partition(), known, BinaryOperator.maxBy(Comparator.comparingLong(ChangeOrder::timeUs)));
+            }
+            deletions = List.copyOf(newest.values());
+        }
 
         /** Returns true if the table has a newer change of this key, which is possible if the key has moved. */
         boolean isOutdated(RowChange own) {
@@ -114,9 +124,9 @@ public final class NewestChanges {
                 apply(change);
             }
         }
-        List.copyOf(states.values()).stream()
-                .filter(state -> state.row != null)
-                .flatMap(state -> state.row.storedKeys().stream())
+        changes.stream()
+                .filter(change -> !change.leftOut().isEmpty())
+                .flatMap(change -> Stream.of(change.key(), change.formerKey()))
                 .forEach(key -> states.computeIfAbsent(key, first -> new KeyState()));
         sortedKeys.addAll(states.keySet());
     }
@@ -177,16 +187,16 @@ public final class NewestChanges {
      */
     private Version rowOf(RowChange change, KeyState own) {
         boolean hasRow = own != null && own.change.kind() == RowChange.Kind.UPSERT;
-        KeyState source = hasRow ? own : states.get(change.formerKey());
-        if (change.leftOut().isEmpty()
-                || source == null
-                || source.row == null
-                || !followsDirectly(change, source.row.change().order())) {
-            List<ByteBuffer> keys =
-                    own == null ? List.of(change.key(), change.formerKey()) : List.of(change.formerKey());
-            return new Version(change, null, keys);
-        }
-        return new Version(change, source.row, source.row.storedKeys());
+        ByteBuffer sourceKey = hasRow ? change.key() : change.formerKey();
+        KeyState source = states.get(sourceKey);
+        boolean hasPrevious = !change.leftOut().isEmpty()
+                && source != null
+                && source.row != null
+                && followsDirectly(change, source.row.change().order());
+        return new Version(
+                change,
+                hasPrevious ? source.row : null,
+                own == null ? List.of(change.key(), sourceKey) : List.of(sourceKey));
     }
 
     /** Returns true if the row is older than the change, and no unread record can lie between them. */
@@ -234,8 +244,7 @@ public final class NewestChanges {
     public void noteDeletedKey(ByteBuffer key, ChangeOrder deletion) {
         KeyState state = states.get(key);
         if (state != null) {
-            state.deletions =
-                    Stream.concat(state.deletions.stream(), Stream.of(deletion)).toList();
+            state.noteDeletion(deletion);
         }
     }
 
@@ -246,7 +255,7 @@ public final class NewestChanges {
                 .toList();
     }
 
-    /** Goes back through a row's versions for the values that are left out. The table stands in for an outdated version. */
+    /** Goes back through a row's versions for the values that are left out, until the table has a newer version. */
     private Row findValues(Version newest) {
         if (newest.change().leftOut().isEmpty()) {
             return new Row(newest.change(), Map.of(), Optional.empty());
@@ -261,10 +270,7 @@ public final class NewestChanges {
                 }
             }
         }
-        List<ByteBuffer> storedKeys = first.previous() == null
-                ? first.storedKeys()
-                : List.of(first.previous().change().key());
-        return new Row(newest.change(), holders, storedRowBefore(first.change(), storedKeys));
+        return new Row(newest.change(), holders, storedRowBefore(first));
     }
 
     private boolean isOutdated(RowChange change) {
@@ -272,11 +278,11 @@ public final class NewestChanges {
         return state != null && state.isOutdated(change);
     }
 
-    private Optional<StoredRow> storedRowBefore(RowChange change, List<ByteBuffer> keys) {
-        return keys.stream()
+    private Optional<StoredRow> storedRowBefore(Version version) {
+        return version.storedKeys().stream()
                 .flatMap(key -> Stream.ofNullable(states.get(key).stored))
                 .findFirst()
-                .filter(stored -> followsDirectly(change, stored.order()));
+                .filter(stored -> followsDirectly(version.change(), stored.order()));
     }
 
     /** Returns the changes that leave their keys without a row, in the order of their keys. */
