@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * <p>The ISR keeps all healthy members, plus the least sick members if it needs them to reach its minimum size. A sick
  * leader is replaced by a healthier replica that is in sync, or otherwise known to have every committed record.
  *
- * <p>So a diagnosis never leaves a partition without a leader or takes it below its minimum ISR, and each leader has
- * every committed record (invariants P1, P6).
+ * <p>So a diagnosis never leaves a partition without a leader, and each leader has every committed record (invariants P1,
+ * P6). The ISR falls below its minimum only if an eligible replica takes over from members that are all sicker. They may
+ * join it again at once.
  *
  * <p>A sick broker is not fenced, because that could take a partition below its minimum, and a slow replica is better
  * than none.

@@ -163,7 +163,8 @@ public final class MetadataInvariants {
         checkReplicas(what, command, image, before, after);
         if (command instanceof MetadataCommand.JudgeBroker) {
             assertThat(after.hasLeader()).as(what).isTrue();
-            assertThat(topic.isBelowMinimum(after) && !topic.isBelowMinimum(before))
+            boolean hasEligibleLeader = before.eligible().contains(new BrokerId(after.leader()));
+            assertThat(topic.isBelowMinimum(after) && !topic.isBelowMinimum(before) && !hasEligibleLeader)
                     .as(what)
                     .isFalse();
         }

@@ -81,6 +81,23 @@ final class SickReplicaPolicyTest {
     }
 
     @Test
+    void aRecoveredReplicaTakesOverFromASickIsrWhichMayJoinItAgain() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        judge(3, Kind.SLOW_DISK, Stage.EXCLUDED);
+        judge(2, Kind.SLOW_DISK, Stage.EXCLUDED);
+        judge(1, Kind.HUNG_DISK, Stage.EXCLUDED);
+        assertThat(world.partition(id).isr()).isEqualTo(ids(1, 2));
+
+        world.submit(new MetadataCommand.JudgeBroker(world.ref(3), List.of()));
+
+        assertThat(world.partition(id).leader()).isEqualTo(3);
+        assertThat(world.partition(id).isr()).isEqualTo(ids(3));
+        assertThat(mayJoin(2)).isTrue();
+        world.propose(world.proposal(id, 2, 3));
+        assertThat(world.partition(id).isr()).isEqualTo(ids(2, 3));
+    }
+
+    @Test
     void aReassignmentEndsWhenItsTargetReplacesASickLeader() {
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         world.fence(2, 3);
