@@ -261,6 +261,18 @@ class UpsertTableTest {
     }
 
     @Test
+    void aRepeatedUpdateOfThePrimaryKeyKeepsItsOwnValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
+        overtakeAValue();
+        change(1, "d", 1, null);
+        change(1, "c", 2, row(2, "ada", "newer"));
+        rig.commitOnly(partition -> partition == 1);
+        change(1, "d", 1, null);
+        createRow2FromRow1(1);
+
+        assertThat(rig.rows()).containsExactly("id=2 name=ada body=newer");
+    }
+
+    @Test
     void anOlderRecordDoesNotStandInForAValueThatTheTableHasDeleted() throws IOException {
         overtakeAValue();
         change(1, "d", 1, null);
