@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.lograft</groupId>
   <artifactId>lograft</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Lograft</name>
   <description>A distributed, replicated commit log without an outside coordinator.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
   <artifactId>lograft-bench</artifactId>
   <name>Lograft benchmarks</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.lograft</groupId>
     <artifactId>lograft-broker</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
   <artifactId>lograft-broker-node</artifactId>
   <name>Lograft broker: app</name>

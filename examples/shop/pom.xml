@@ -12,7 +12,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-sdk</artifactId><version>0.8.0</version></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-sdk</artifactId><version>0.9.0-SNAPSHOT</version></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.6.260</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
   </dependencies>
