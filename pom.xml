@@ -30,7 +30,6 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The broker modules use the current LTS; proto and client override this with 17. -->
     <maven.compiler.release>25</maven.compiler.release>
     <checks.dir>${maven.multiModuleProjectDirectory}/config/checks</checks.dir>
 

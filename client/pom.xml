@@ -9,10 +9,6 @@
   </parent>
   <artifactId>lograft-client</artifactId>
   <name>Lograft Java SDK</name>
-  <properties>
-    <!-- Any application on Java 17 or later can embed this module. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

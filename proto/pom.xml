@@ -9,10 +9,6 @@
   </parent>
   <artifactId>lograft-proto</artifactId>
   <name>Lograft wire contract, model and record format</name>
-  <properties>
-    <!-- Any application on Java 17 or later can embed this module. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

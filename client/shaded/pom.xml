@@ -11,9 +11,6 @@
   <artifactId>lograft-sdk</artifactId>
   <name>Lograft Java SDK with its libraries relocated</name>
   <description>The API of lograft-client in a jar that runs beside any version of gRPC, Netty, protobuf and Guava.</description>
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
 
   <dependencies>
     <!-- Goes into the jar. Optional, so that applications get neither it nor its libraries. -->

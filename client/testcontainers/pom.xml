@@ -10,9 +10,6 @@
   </parent>
   <artifactId>lograft-testcontainers</artifactId>
   <name>Lograft module for Testcontainers</name>
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
   <!-- No client: an application brings the SDK or one of Kafka's. LograftContainerTest is in it-tests, as it needs the image. -->
   <dependencies>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
