@@ -14,5 +14,5 @@ modules=$modules,jdk.naming.dns
 modules=$modules,java.instrument,jdk.management.agent
 # Not --strip-debug, which needs binutils.
 "$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$2"
-# The JDK's own classes, for a JVM without a start-up cache. The archives of jlink do not fit compact object headers.
-"$2/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump -Xlog:disable
+# The JDK's own classes, for a JVM without a start-up cache.
+"$2/bin/java" -Xshare:dump -Xlog:disable

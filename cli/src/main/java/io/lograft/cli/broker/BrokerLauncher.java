@@ -22,8 +22,6 @@ public final class BrokerLauncher {
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-XX:+UseSerialGC",
-            // The image's Java has its archive of the JDK's classes only for these headers.
-            "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:MetaspaceSize=128m",
             "-Xmx512m");

@@ -373,8 +373,8 @@ class LauncherTest {
     }
 
     @Test
-    void aBrokerHasCompactHeadersAndItsYoungGenerationInBothLaunchers() throws Exception {
-        String[] expected = {"-XX:+UseCompactObjectHeaders", "-XX:SurvivorRatio=4"};
+    void aBrokerHasItsYoungGenerationInBothLaunchers() throws Exception {
+        String[] expected = {"-XX:SurvivorRatio=4"};
 
         assertThat(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx1g -XX:+PrintCommandLineFlags")
                         .run(TIMEOUT, LAUNCHER, "broker", "start", "--no-such-option")
