@@ -6,11 +6,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,10 +21,8 @@ public final class CanonicalJson {
     private CanonicalJson() {}
 
     public static JsonElement parseSchema(String text) throws InvalidSchemaException {
-        JsonReader in = new JsonReader(new StringReader(text));
-        in.setStrictness(Strictness.STRICT);
-        in.setNestingLimit(NESTING_MAX);
         try {
+            JsonReader in = StrictJsonReaders.of(text, NESTING_MAX);
             JsonElement parsed = JsonParser.parseReader(in);
             if (in.peek() != JsonToken.END_DOCUMENT) {
                 throw new InvalidSchemaException("it has text after its JSON");

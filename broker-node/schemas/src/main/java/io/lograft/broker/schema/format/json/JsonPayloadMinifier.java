@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.format.json;
 
-import com.google.gson.Strictness;
+import com.google.gson.JsonParseException;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
@@ -10,9 +10,9 @@ import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.StrictJsonReaders;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
  * schema.
  */
 public final class JsonPayloadMinifier implements PayloadJsonRenderer {
+    private static final int NESTING_MAX = 255;
+
     @Override
     public SchemaFormat format() {
         return SchemaFormat.JSON;
@@ -30,16 +32,15 @@ public final class JsonPayloadMinifier implements PayloadJsonRenderer {
     public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
         BoundedStringWriter text = new BoundedStringWriter(jsonCharsMax);
         try {
-            JsonReader in = new JsonReader(new StringReader(StandardCharsets.UTF_8
+            String json = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(envelope.payload().slice())
-                    .toString()));
-            in.setStrictness(Strictness.STRICT);
-            copy(in, new JsonWriter(text));
+                    .toString();
+            copy(StrictJsonReaders.of(json, NESTING_MAX), new JsonWriter(text));
         } catch (CharacterCodingException binary) {
             throw new PayloadDecodeException("it is not UTF-8 text");
-        } catch (MalformedJsonException | EOFException malformed) {
-            throw new PayloadDecodeException("it is not valid JSON, or is nested more than 255 levels deep");
+        } catch (MalformedJsonException | EOFException | JsonParseException malformed) {
+            throw new PayloadDecodeException("it is not valid JSON, or is nested more than " + NESTING_MAX + " levels deep");
         }
         return new Rendering("", text.toString());
     }
