@@ -52,6 +52,7 @@
     <azure.blob.version>12.37.3</azure.blob.version>
     <!-- Sends the requests of the AWS SDK, and those to Azure. -->
     <httpclient.version>5.7</httpclient.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <avro.version>1.12.2</avro.version>
     <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
     <jackson.version>2.23.1</jackson.version>
@@ -65,9 +66,8 @@
     <commons-collections.version>4.6.0</commons-collections.version>
     <!-- The newest for Jackson 2, which Avro and Iceberg need. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <!-- grpc-core brings it anyway; the console and the command line write JSON with it.
-         The strict mode of 2.15 refuses half of a surrogate pair, which registered schemas may have. -->
-    <gson.version>2.14.0</gson.version>
+    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
+    <gson.version>2.15.0</gson.version>
     <!-- The files of "apply". Its nodes keep their line and their text, so "no" and "1.10" stay what was typed. -->
     <snakeyaml.version>3.2</snakeyaml.version>
     <!-- Optional in the SDK: only LograftTracing loads it. -->
@@ -131,8 +131,8 @@
     <test.compiler.flags>-XX:TieredStopAtLevel=1 -XX:SweeperThreshold=80</test.compiler.flags>
     <!-- JVM flags for one run. -->
     <test.extra.flags/>
-    <!-- The JDKs that can build Lograft. -->
-    <jdk.range>[25,26)</jdk.range>
+    <!-- The modules whose libraries are shipped set this to false. -->
+    <library.versions.skip>true</library.versions.skip>
   </properties>
 
   <dependencyManagement>
@@ -177,6 +177,10 @@
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <!-- Several libraries bring these three in different versions. -->
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-jre</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.annotations.version}</version></dependency>
@@ -204,6 +208,8 @@
         <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
+      <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>${httpclient.version}</version></dependency>
+      <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore.version}</version></dependency>
       <!-- Its HTTP client would bring another version of Netty. -->
       <dependency>
         <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>${azure.blob.version}</version>
@@ -275,18 +281,33 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Finds an installed JDK 25 by itself, whatever java comes first on the PATH. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <?m2e ignore?>
-            <!-- If there is none, Maven prints this id in its error. Its own advice is only to write toolchains.xml. -->
-            <id>needs JDK 25: install openjdk-25-jdk-headless, Homebrew's openjdk@25 or Temurin 25</id>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>${jdk.range}</version></configuration>
+            <id>build-tools</id><goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25.0.3,)</version>
+                  <message>Lograft needs JDK 25.0.3 or later, but Maven runs on ${java.version}. Install it, and set JAVA_HOME to its folder.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Lograft needs Maven 3.10 or later, but this is ${maven.version}. Install it, and put its mvn first on the PATH.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <!-- Maven takes the nearest version of a library, even if another library was built for a newer one. Such jars fail
+               only when the missing method is called. To fix a violation, set the newer version in dependencyManagement. -->
+          <execution>
+            <id>library-versions</id><goals><goal>enforce</goal></goals>
+            <configuration>
+              <skip>${library.versions.skip}</skip>
+              <rules><requireUpperBoundDeps><excludedScopes><scope>test</scope></excludedScopes></requireUpperBoundDeps></rules>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -295,14 +316,7 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <!-- If Maven runs on JDK 25, all modules share its warm compiler. Otherwise it starts one for each, with the -J options. -->
-          <compilerArgs>
-            <arg>-proc:none</arg>
-            <arg>-J-Xms768m</arg>
-            <arg>-J-Xmx1g</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-          </compilerArgs>
+          <proc>none</proc>
         </configuration>
       </plugin>
       <plugin>
@@ -364,7 +378,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>true</showWarnings>
-              <compilerArgs combine.children="append">
+              <!-- .mvn/jvm.config opens the compiler to Error Prone. -->
+              <compilerArgs>
                 <arg>-Xlint:all,-path,-processing,-serial,-this-escape,-classfile,-options</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -373,17 +388,6 @@
                 <!-- MixedMutabilityReturnType objects to an early "return List.of()", and asks for the types of Guava. -->
                 <!-- Futures are handled by callbacks here; the futures that whenComplete and the like return are of no use. -->
                 <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -XepExcludedPaths:.*/target/generated-sources/.*</arg>
-                <!-- .mvn/jvm.config has the same for a compiler that runs within Maven. -->
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -11,6 +11,7 @@
   <name>Lograft command line</name>
 
   <properties>
+    <library.versions.skip>false</library.versions.skip>
     <!-- The jars whose native libraries a broker loads. -->
     <native.artifacts>rocksdbjni,snappy-java,lz4-java,zstd-jni,netty-transport-native-epoll,netty-tcnative-boringssl-static,ratis-thirdparty-misc</native.artifacts>
     <!-- True leaves target/dist as an earlier build of the same sources made it. -->

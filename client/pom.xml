@@ -9,6 +9,9 @@
   </parent>
   <artifactId>lograft-client</artifactId>
   <name>Lograft Java SDK</name>
+  <properties>
+    <library.versions.skip>false</library.versions.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

@@ -12,40 +12,22 @@
   <description>The worker of "lograft table run", which writes topics to Apache Iceberg tables.</description>
 
   <properties>
+    <library.versions.skip>false</library.versions.skip>
     <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
-    <!-- The worker runs with the jars of the command line. So the others exclude what is among those. -->
+    <!-- The worker runs with the jars of the command line. -->
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><scope>provided</scope></dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version>
-      <exclusions>
-        <exclusion><groupId>org.apache.avro</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.apache.httpcomponents.client5</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.jspecify</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version></dependency>
     <dependency>
       <groupId>org.apache.iceberg</groupId><artifactId>iceberg-data</artifactId><version>${iceberg.version}</version>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <exclusions><exclusion><groupId>org.apache.orc</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId><artifactId>iceberg-parquet</artifactId><version>${iceberg.version}</version>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-parquet</artifactId><version>${iceberg.version}</version></dependency>
     <dependency>
       <groupId>org.apache.parquet</groupId><artifactId>parquet-avro</artifactId><version>${parquet.version}</version>
-      <exclusions>
-        <exclusion><groupId>org.apache.avro</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.xerial.snappy</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.github.luben</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>javax.annotation</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
+      <exclusions><exclusion><groupId>javax.annotation</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.hadoop</groupId><artifactId>hadoop-common</artifactId><version>${hadoop.version}</version><scope>runtime</scope>
@@ -87,8 +69,8 @@
             <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- The command line has these. Netty's BOM turns its native libraries from "provided" into "runtime". -->
-              <excludeGroupIds>io.netty</excludeGroupIds>
+              <!-- The command line has these. -->
+              <excludeGroupIds>io.netty,org.apache.avro,org.slf4j,org.apache.httpcomponents,com.fasterxml.jackson.core,org.jspecify,com.google.errorprone,org.xerial.snappy,com.github.luben</excludeGroupIds>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
             </configuration>
           </execution>

@@ -10,6 +10,9 @@
   </parent>
   <artifactId>lograft-testcontainers</artifactId>
   <name>Lograft module for Testcontainers</name>
+  <properties>
+    <library.versions.skip>false</library.versions.skip>
+  </properties>
   <!-- No client: an application brings the SDK or one of Kafka's. LograftContainerTest is in it-tests, as it needs the image. -->
   <dependencies>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
