@@ -36,18 +36,14 @@
     <!-- Everything that we depend on is pinned here and nowhere else. -->
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- Generated classes refuse a protobuf that is older than their generator, and applications of the SDK may have 4.36. -->
-    <protobuf.generator.version>4.36.2</protobuf.generator.version>
-    <!-- Eclipse's compiler, for the generated classes, and its adapter. Maven 3.8 cannot load the newest adapters. -->
+    <!-- Eclipse's compiler, for the generated classes, and its adapter. -->
     <ecj.version>3.47.0</ecj.version>
-    <ecj.adapter.version>2.13.0</ecj.adapter.version>
+    <ecj.adapter.version>2.17.1</ecj.adapter.version>
     <!-- The jar ratis-metrics-default is not published for 3.3.1. -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
-    <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
     <aws.version>2.61.10</aws.version>
     <azure.blob.version>12.37.3</azure.blob.version>
     <!-- Sends the requests of the AWS SDK, and those to Azure. -->
@@ -321,8 +317,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- The newest that runs in Debian's Maven 3.8. -->
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm.flags} ${test.compiler.flags} ${test.extra.flags}</argLine>
           <forkCount>${test.forks}</forkCount>
@@ -445,7 +440,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
             </executions>

@@ -9,9 +9,6 @@ updates:
     groups:
       libraries:
         update-types: [minor, patch]
-    ignore:
-      # The SDK is compiled against the oldest version that it supports.
-      - dependency-name: io.micrometer:micrometer-core
   - package-ecosystem: github-actions
     directory: /
     schedule:

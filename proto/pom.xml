@@ -20,26 +20,22 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <extensions>
-      <extension><groupId>kr.motd.maven</groupId><artifactId>os-maven-plugin</artifactId><version>1.7.1</version></extension>
-    </extensions>
     <plugins>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>0.6.1</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocArtifact>com.google.protobuf:protoc:${protobuf.generator.version}:exe:${os.detected.classifier}</protocArtifact>
-          <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
-          <pluginParameter>@generated=omit</pluginParameter>
-          <checkStaleness>true</checkStaleness>
+          <protoc>${protobuf.version}</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
+              <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version>
+              <options>@generated=omit</options>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
-          <execution>
-            <?m2e execute onConfiguration,onIncremental?>
-            <goals><goal>compile</goal><goal>compile-custom</goal></goals>
-          </execution>
+          <execution><goals><goal>generate</goal></goals></execution>
         </executions>
       </plugin>
       <!-- Eclipse's compiler needs about a third of javac's time for the generated classes. The hand-written classes get
@@ -48,6 +44,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <dependencies>
           <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>${ecj.adapter.version}</version></dependency>
+          <!-- The plugin's own is too old for the adapter. -->
+          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-api</artifactId><version>${ecj.adapter.version}</version></dependency>
           <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>${ecj.version}</version></dependency>
         </dependencies>
         <executions>
@@ -56,10 +54,7 @@
             <id>compile-generated</id><goals><goal>compile</goal></goals>
             <configuration>
               <compilerId>eclipse</compilerId>
-              <compileSourceRoots>
-                <root>${project.build.directory}/generated-sources/protobuf/java</root>
-                <root>${project.build.directory}/generated-sources/protobuf/grpc-java</root>
-              </compileSourceRoots>
+              <compileSourceRoots><root>${project.build.directory}/generated-sources/protobuf</root></compileSourceRoots>
               <!-- With "release", this compiler searches the JDK for every qualified name, which triples its time.
                    The generators use only the library of Java 8. -->
               <release combine.self="override"/>

@@ -17,7 +17,7 @@
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><optional>true</optional></dependency>
     <!-- Shared with the application. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.oldest.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><optional>true</optional></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>${opentelemetry.version}</version><optional>true</optional></dependency>
     <!-- The codecs cannot be relocated: their native libraries are bound to the names of their classes. -->
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
