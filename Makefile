@@ -1,4 +1,4 @@
-# The targets of Lograft's build. As root on Debian or Ubuntu, they install JDK 25 and Maven if those are missing.
+# The targets of Lograft's build. They need JDK 25 and Maven 3.10.
 #
 #   make                  print this list, and do nothing else
 #   make test             the quick run (bin/test --help lists the other runs)
@@ -44,7 +44,7 @@ VERSION := $(shell sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
 COMMA := ,
 SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
 SIM_SEEDS := $(if $(SEED),-Dtests.seed=$(SEED)) $(if $(SEEDS),-Dtests.seeds=$(SEEDS) -Dtests.first.seed=$(shell date +%s)000000)
-QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
+PROCESS_TESTS := $(MVN) verify -am -DskipUnitTests -Dspotless.check.skip
 
 .PHONY: help hunt dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench profile proto-lint conformance docker-image clean damage
 
@@ -79,7 +79,7 @@ install-test:
 	packaging/install-test
 
 fmt:
-	$(MVN) -Pchecks spotless:apply
+	$(MVN) spotless:apply
 	config/checks/python --fix
 	client/node/lint --fix
 
@@ -93,24 +93,23 @@ hunt:
 	bin/test hunt $(or $(MINUTES),30)
 
 sim:
-	$(MVN) test -pl broker-node/simulation -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(SIM_SEEDS)
+	$(MVN) test -pl broker-node/simulation -am -Dtest='*Simulation*' $(SIM_SEEDS)
 
 sim-combined:
-	$(MVN) test -pl broker-node/simulation -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(SIM_SEEDS)
+	$(MVN) test -pl broker-node/simulation -am -Dtest=CombinedSimulationTest $(SIM_SEEDS)
 
 model:
 	docs/model/check.sh
 
 it:
-	$(MVN) -DskipTests package -pl cli,client/shaded -am
-	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dtests.first.seed=$(SEED_OR_FRESH) \
-		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,azurite,serializers,pyiceberg,spark,postgresql$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+	$(PROCESS_TESTS) -pl it-tests -Dit.rounds=10 -Dgroup.rounds=10 -Dtests.first.seed=$(SEED_OR_FRESH) \
+		-Dqueue.behind=1000000 -DexcludedGroups=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,azurite,serializers,pyiceberg,spark,postgresql$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
-	$(MVN) package -pl it-tests/kafka-suite -am -Dtest='*SuiteTest' $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
+	$(PROCESS_TESTS) -pl it-tests/kafka-suite -Dit.test='*SuiteTest' -Dkafka.suite=$(or $(TESTS),all)
 
 it-large:
-	$(MVN) package -pl it-tests -am -Dtest=ProcessFaultsTest $(QUIET_IF_NONE) \
+	$(PROCESS_TESTS) -pl it-tests -Dit.test=ProcessFaultsTest \
 		-Dit.rounds=10 -Dit.records=$(or $(RECORDS),5000000) -Dit.rate=0 -Dtests.first.seed=$(SEED_OR_FRESH)
 
 proto-lint:
@@ -121,12 +120,12 @@ conformance:
 	examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest$(if $(filter 0,$(shell id -u)),$(COMMA)ProductionSoakTest)) \
-		-Dtest.forks=1 -Dtests.excluded=none $(QUIET_IF_NONE) \
+	$(PROCESS_TESTS) -pl it-tests -Dit.test=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest$(if $(filter 0,$(shell id -u)),$(COMMA)ProductionSoakTest)) \
+		-DforkCount=1 -DexcludedGroups=none \
 		-Dsoak.minutes=$(or $(MINUTES),30) -Dtests.first.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
-	$(MVN) package -pl it-tests -am -Dtest=FormationTest $(QUIET_IF_NONE) -Dformation.starts=$(or $(STARTS),100) \
+	$(PROCESS_TESTS) -pl it-tests -Dit.test=FormationTest -Dformation.starts=$(or $(STARTS),100) \
 		-Dformation.busy=$(or $(BUSY),4)
 
 fuzz:
@@ -142,8 +141,8 @@ profile:
 	PROFILE=yes RUNS=1 SYSTEMS="$${SYSTEMS:-SDK}" CASES="$${CASES:-^(write 1 KiB|read 1 KiB, one group)$$}" bench/run default,production
 
 damage:
-	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.bits=8
-	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.batches=400 -Ddamage.samples=20000
+	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest -Ddamage.bits=8
+	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest -Ddamage.batches=400 -Ddamage.samples=20000
 
 docker-image:
 	$(PRODUCT) package -pl tables -am

@@ -85,6 +85,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>14.6.0</checkstyle.version>
+    <surefire.version>3.7.0</surefire.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
@@ -104,22 +105,23 @@
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- The JUnit tags of the tests that take an hour or need a prepared machine. "bin/test PART" prepares it, and runs them. -->
     <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql,locales,azurite,keycloak,opentelemetry</tests.demanding>
-    <!-- The quick run, as expressions of JUnit tags: the unit tests, the tests with real processes, and what both leave out.
-         The first three profiles select other tests. -->
-    <unit.tags>any()|none()</unit.tags>
+    <!-- The quick run. Surefire runs the unit tests, and Failsafe those in it-tests that have one of these tags. -->
     <process.tags>quick</process.tags>
-    <tests.excluded>slow,long,${tests.unchecked},${tests.demanding}</tests.excluded>
-    <!-- The architecture rules run with the other checks. -->
-    <tests.unchecked>lint</tests.unchecked>
+    <excludedGroups>slow,long,lint,${tests.demanding}</excludedGroups>
     <!-- In the quick run, a seeded test has one seed. -->
     <tests.quick>true</tests.quick>
-    <tests.tags>${unit.tags}</tests.tags>
+    <!-- -DskipTests skips all tests, -DskipUnitTests those of Surefire, and -DskipITs those of Failsafe. -->
     <skipTests>false</skipTests>
-    <unit.skip>${skipTests}</unit.skip>
-    <process.skip>${skipTests}</process.skip>
-    <tests.skip>${unit.skip}</tests.skip>
+    <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- A build of the product alone does not check the format. -->
+    <maven.test.skip>false</maven.test.skip>
+    <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
+    <!-- A class that is named with -Dtest or -Dit.test is in only one of the modules. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
+    <argLine>${test.jvm.flags} ${test.compiler.flags} ${test.extra.flags} -Dtests.quick=${tests.quick}</argLine>
     <!-- Extra JVM flags of the test processes; a module may add to them. -->
     <test.jvm.flags>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</test.jvm.flags>
     <!-- Most tests end before the optimising compiler has paid for its CPU time. The code cache is small without it,
@@ -263,6 +265,18 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <includes><include>**/*Test.java</include></includes>
+            <groups>${process.tags}</groups>
+            <skipTests>${skipTests}</skipTests>
+          </configuration>
+          <executions>
+            <execution><id>processes</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
@@ -317,28 +331,50 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>${surefire.version}</version>
+        <configuration><skipTests>${skipUnitTests}</skipTests></configuration>
+      </plugin>
+      <!-- "make fmt" or "mvn spotless:apply" fixes what this finds. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
         <configuration>
-          <argLine>${test.jvm.flags} ${test.compiler.flags} ${test.extra.flags}</argLine>
-          <forkCount>${test.forks}</forkCount>
-          <trimStackTrace>false</trimStackTrace>
-          <skipTests>${tests.skip}</skipTests>
-          <groups>${tests.tags}</groups>
-          <excludedGroups>${tests.excluded}</excludedGroups>
-          <systemPropertyVariables><tests.quick>${tests.quick}</tests.quick></systemPropertyVariables>
+          <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <!-- The shop is no module, so the root checks it. -->
+              <include>examples/shop/src/main/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat><version>${palantir.version}</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
+            <removeUnusedImports/>
+            <importOrder/>
+          </java>
         </configuration>
+        <executions>
+          <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- -Dtest=FooTest runs that class whatever its tags are. -->
+    <!-- -Dtest=FooTest and -Dit.test=FooTest run that class whatever its tags are. -->
     <profile>
-      <id>named-tests</id>
+      <id>named-unit-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
+        <excludedGroups>none</excludedGroups>
+        <tests.quick>false</tests.quick>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-process-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
         <process.tags>any()|none()</process.tags>
-        <tests.excluded>none</tests.excluded>
+        <excludedGroups>none</excludedGroups>
         <tests.quick>false</tests.quick>
       </properties>
     </profile>
@@ -348,7 +384,7 @@
       <activation><property><name>tests.all</name><value>true</value></property></activation>
       <properties>
         <process.tags>any()|none()</process.tags>
-        <tests.excluded>${tests.demanding}</tests.excluded>
+        <excludedGroups>${tests.demanding}</excludedGroups>
         <tests.quick>false</tests.quick>
       </properties>
     </profile>
@@ -356,18 +392,24 @@
     <profile>
       <id>hunt</id>
       <properties>
-        <unit.tags>seeded</unit.tags>
+        <groups>seeded</groups>
         <process.tags>seeded</process.tags>
-        <tests.excluded>${tests.demanding}</tests.excluded>
+        <excludedGroups>${tests.demanding}</excludedGroups>
         <tests.quick>false</tests.quick>
       </properties>
     </profile>
-    <!-- bin/test lint: compiler warnings, Error Prone, architecture rules, format and style. They take several times as long
-         as the compiler alone, so a user's build goes without. -->
+    <!-- "mvn -Pchecks" finds compiler warnings, Error Prone's bug patterns, and faults of format and style. That takes several
+         times as long as the compiler alone. It has a folder of its own, so that no class of a plain build goes unchecked. -->
     <profile>
       <id>checks</id>
-      <properties><tests.unchecked>none</tests.unchecked></properties>
+      <properties>
+        <skipTests>true</skipTests>
+        <!-- The programs that the tests start are not needed. -->
+        <mdep.skip>true</mdep.skip>
+      </properties>
       <build>
+        <directory>${project.basedir}/target/checks</directory>
+        <defaultGoal>spotless:check checkstyle:check test-compile</defaultGoal>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -388,27 +430,6 @@
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/java/**/*.java</include>
-                  <!-- The shop is no module, so the root checks it. -->
-                  <include>examples/shop/src/main/java/**/*.java</include>
-                </includes>
-                <palantirJavaFormat><version>${palantir.version}</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
-                <removeUnusedImports/>
-                <importOrder/>
-              </java>
-            </configuration>
-            <executions>
-              <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-            </executions>
           </plugin>
           <plugin>
             <artifactId>maven-checkstyle-plugin</artifactId>

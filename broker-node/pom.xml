@@ -29,7 +29,7 @@
 
   <properties>
     <!-- While the tests of sessions and voters wait, others have the cores. -->
-    <test.forks>3</test.forks>
+    <forkCount>3</forkCount>
     <!-- For the modules whose simulations and crash tests run long enough for the optimising compiler. -->
     <test.optimising.flags>-XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</test.optimising.flags>
   </properties>

@@ -1,46 +1,41 @@
 # Searches for faults with fresh seeds and cores; sourced by bin/test in the project's root.
-# shellcheck shell=bash disable=SC2154  # bin/test sets options and as_built
+# shellcheck shell=bash disable=SC2154  # bin/test sets options, mvn and as_built
 
 readonly hunted_modules=(-Psimulations-first -pl it-tests -am)
 readonly hunted_cores=(2 4 16)
 
 # hunt MINUTES: runs rounds of the built tests until the time is over. It fails if a test has failed, or if none has ended.
 hunt() {
-  local deadline=$((SECONDS + $1 * 60)) seconds=$(($1 * 60)) seed log draws class passes failures tried=0 finds=0 is_broken=''
+  local deadline=$((SECONDS + $1 * 60)) seed draws verdict has_tried='' has_found=''
   mkdir -p target/hunt
   echo "== Hunting for $1 min"
-  while ((seconds > 0)) && [[ -z $is_broken ]]; do
+  while ((SECONDS + 1 < deadline)); do
     seed=$(date +%s)000
-    log=target/hunt/$seed.log
-    draws=("-Dtests.first.seed=$seed" "-Dtests.cores=${hunted_cores[RANDOM % ${#hunted_cores[@]}]}")
-    echo "   A round with ${draws[*]}"
-    if ! hunt_round "$seconds" "${draws[@]}" > "$log" 2>&1 && ((SECONDS < deadline)); then
-      echo "   Maven has broken off this round; its output is in $log"
-      is_broken=1
+    draws=("-Dtests.first.seed=$seed" "-Dtests.cores=${hunted_cores[RANDOM % ${#hunted_cores[@]}]}" ${options[@]+"${options[@]}"})
+    echo "== A round with ${draws[*]}"
+    forget_reports
+    if ! hunt_round $((deadline - SECONDS)) "${draws[@]}" &> "target/hunt/$seed.log" && ((SECONDS < deadline)); then
+      echo "Maven has broken off this round; its output is in target/hunt/$seed.log"
+      return 1
     fi
-    while read -r class passes failures; do
-      tried=$((tried + passes + failures)) finds=$((finds + failures))
-      if ((failures > 0)); then
-        echo "   Found, in $log. To repeat it: bin/test ${class##*.} ${draws[*]}${options[*]+ ${options[*]}}"
-        first_failure_in "$log" "$class" | sed 's/^/      /'
-      fi
-    done < <(classes_in "$log")
-    seconds=$((deadline - SECONDS))
+    verdict=0
+    test_report show || verdict=$?
+    case $verdict in
+      0) has_tried=1 ;;
+      3) ;; # The time was over before a test had ended.
+      *) has_found=1 && echo "To repeat a find: bin/test CLASS ${draws[*]}" ;;
+    esac
   done
-  echo "   The hunt has completed $tried tests. Finds: $finds."
-  ((tried > 0 && finds == 0)) && [[ -z $is_broken ]]
+  [[ -n $has_tried && -z $has_found ]]
 }
 
 # hunt_round SECONDS MAVEN_OPTION…: when the time is over, Maven is killed with its tests and their brokers. A gentler signal would
-# let tests fail for it.
+# let tests fail for it. What the tests print goes into the round's log, because the next round replaces the reports.
 hunt_round() {
-  local seeded scratch=$PWD/target/hunt/tmp status=0
-  # With the names, Maven starts no test process for the other modules.
-  seeded=$(grep -rlF '@Tag("seeded")' ./*/src/test/java ./*/*/src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd ,)
+  local scratch=$PWD/target/hunt/tmp status=0
   mkdir -p "$scratch"
-  timeout -s KILL "$1" mvn -B -T 2 package -Phunt "${hunted_modules[@]}" "${as_built[@]}" "-Dtest=$seeded" -Dtest.forks=2 \
-    -Dsurefire.failIfNoSpecifiedTests=false -Dmaven.test.failure.ignore=true -DdisableXmlReport=true \
-    "-Dtest.extra.flags='-Djava.io.tmpdir=$scratch'" "${@:2}" ${options[@]+"${options[@]}"} < /dev/null &
+  timeout -s KILL "$1" "${mvn[@]}" -T 2 verify -Phunt "${hunted_modules[@]}" "$as_built" -DforkCount=2 -Dmaven.test.failure.ignore \
+    -Dmaven.test.redirectTestOutputToFile=false "-Dtest.extra.flags='-Djava.io.tmpdir=$scratch'" "${@:2}" < /dev/null &
   maven=$!
   wait "$maven" || status=$?
   maven=

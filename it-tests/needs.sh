@@ -9,19 +9,50 @@ prepare_machine() {
   install_programs
   if wants packaging; then install_kubernetes; fi
   if wants_all_of storage; then
-    install_seaweedfs
+    # A store with S3's interface that people run in production.
+    PATH=$PWD/target/seaweedfs/bin:$PATH
+    type -P weed > /dev/null || install_from_conda seaweedfs seaweedfs
     install_azurite
-    install_pyiceberg
-    install_spark
-    install_debezium
-  fi
-  if wants_all_of kafka; then install_serializers; fi
-  if wants_all_of clients; then
-    install_opentelemetry
+    # A reader of Iceberg tables that shares no code with their writer.
+    has_pyiceberg || install_from_conda pyiceberg pyiceberg pyarrow
+    install_from_maven spark
+    install_from_maven debezium
     install_postgresql
   fi
-  if wants_all_of console; then install_keycloak; fi
+  if wants_all_of kafka; then
+    # Confluent's serializers for Python, and protoc. Debian's are too old.
+    has_serializers || install_from_conda serializers python=3.12 python-confluent-kafka=2.14 attrs authlib cachetools certifi \
+      fastavro googleapis-common-protos httpx jsonschema libprotobuf orjson protobuf
+  fi
+  if wants_all_of clients; then
+    has_opentelemetry || install_from_conda opentelemetry python=3.12 opentelemetry-sdk grpcio protobuf
+    install_postgresql
+  fi
+  if wants_all_of console; then install_from_maven keycloak; fi
   if wants upgrade; then build_last_release; fi
+}
+
+# install_from_conda NAME PACKAGE…: installs them into target/NAME, if this machine has micromamba.
+install_from_conda() {
+  type -P micromamba > /dev/null || return 0
+  echo "Installing ${*:2} …"
+  micromamba create -y -q -p "$PWD/target/$1" -c conda-forge "${@:2}" > /dev/null
+}
+
+# install_from_maven NAME: it-tests/NAME/pom.xml puts the program into target/NAME. Maven copies only what has changed.
+install_from_maven() {
+  [[ -d target/$1 ]] || echo "Installing $1 …"
+  mvn -B -q -f "it-tests/$1" package < /dev/null
+}
+
+# unpack_from_debian NAME PACKAGE…: unpacks them into target/NAME, if Debian has the first. An installation would start a server.
+unpack_from_debian() {
+  type -P apt-get > /dev/null || return 0
+  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
+  apt-cache show "$2" &> /dev/null || return 0
+  rm -rf "target/$1"
+  mkdir -p "target/$1"
+  (cd "target/$1" && apt-get download -q "${@:2}" > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
 }
 
 # Beside running brokers, the build would take their CPU time. Without its commit, the tests say what they leave out.
@@ -59,7 +90,7 @@ missing_packages() {
 
 # As root on Debian or Ubuntu, installs what is missing.
 install_programs() {
-  local package missing known packages
+  local package missing known
   read -ra missing <<< "$(missing_packages | paste -sd ' ')"
   if ((${#missing[@]})) && [[ $(id -u) == 0 ]] && type -P apt-get > /dev/null; then
     echo "Installing ${missing[*]} …"
@@ -71,57 +102,26 @@ install_programs() {
       "${known[@]}" > /dev/null
   fi
 
-  # Unpacked and not installed, as the package would start a server.
   PATH=$PATH:$PWD/target/prometheus/usr/bin
-  if ! type -P prometheus > /dev/null && apt-cache show prometheus &> /dev/null; then
-    mkdir -p target/prometheus
-    if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
-    packages=(prometheus)
-    if apt-cache depends prometheus | grep promtool > /dev/null; then packages+=(promtool); fi # From Debian 13 on.
-    (cd target/prometheus && apt-get download -q "${packages[@]}" > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
+  # From Debian 13 on, promtool is a package of its own.
+  # shellcheck disable=SC2046  # each name is an argument
+  type -P prometheus > /dev/null || unpack_from_debian prometheus prometheus $(apt-cache depends prometheus 2> /dev/null | grep -o -m 1 promtool)
+  if wants_kdc && ! has_kdc; then unpack_from_debian kerberos krb5-kdc krb5-admin-server; fi
+  if wants clients; then
+    [[ -x target/nginx/usr/sbin/nginx ]] || unpack_from_debian nginx nginx
+    [[ -x target/syslog-ng/usr/sbin/syslog-ng ]] || unpack_shipper
   fi
-  if wants_kdc; then unpack_kdc; fi
-  if wants clients; then unpack_shipper; fi
-  if wants clients; then unpack_nginx; fi
-  if wants commands; then install_grpcurl; fi
+  # For the commands of the guides. Its versions spell the fields of an answer differently.
+  if wants commands && [[ ! -x target/grpcurl/bin/grpcurl ]]; then install_from_conda grpcurl grpcurl=1.9.3; fi
   need_node
 }
 
-# For the commands of the guides. Its versions spell the fields of an answer differently.
-install_grpcurl() {
-  if [[ ! -x target/grpcurl/bin/grpcurl ]] && type -P micromamba > /dev/null; then
-    echo "Installing grpcurl …"
-    micromamba create -y -q -p "$PWD/target/grpcurl" -c conda-forge grpcurl=1.9.3 > /dev/null
-  fi
-}
-
-# MIT's Kerberos server. Unpacked and not installed, as its packages would start servers.
-unpack_kdc() {
-  if has_kdc || ! apt-cache show krb5-kdc &> /dev/null; then return 0; fi
-  rm -rf target/kerberos
-  mkdir -p target/kerberos
-  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
-  (cd target/kerberos && apt-get download -q krb5-kdc krb5-admin-server > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
-}
-
-# syslog-ng, with the libraries that this machine lacks. Unpacked and not installed, as it would replace the system's logger.
+# syslog-ng, with the libraries that this machine lacks.
 unpack_shipper() {
-  local libraries packages=(syslog-ng-core syslog-ng-mod-http)
-  if [[ -x target/syslog-ng/usr/sbin/syslog-ng ]] || ! type -P apt-get > /dev/null; then return 0; fi
-  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
-  apt-cache show syslog-ng-mod-http &> /dev/null || return 0
-  read -ra libraries <<< "$(apt-get install --simulate --no-install-recommends "${packages[@]}" | awk '/^Inst lib/ { print $2 }' | paste -sd ' ')"
-  mkdir -p target/syslog-ng
-  (cd target/syslog-ng && apt-get download -q "${packages[@]}" ${libraries[@]+"${libraries[@]}"} > /dev/null &&
-    for deb in *.deb; do dpkg-deb -x "$deb" .; done)
-}
-
-# Unpacked and not installed, as its package would start a server.
-unpack_nginx() {
-  if [[ -x target/nginx/usr/sbin/nginx ]] || ! apt-cache show nginx &> /dev/null; then return 0; fi
-  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
-  mkdir -p target/nginx
-  (cd target/nginx && apt-get download -q nginx > /dev/null && dpkg-deb -x nginx_*.deb .)
+  local packages=(syslog-ng-mod-http syslog-ng-core)
+  # shellcheck disable=SC2046  # each name is an argument
+  unpack_from_debian syslog-ng "${packages[@]}" \
+    $(apt-get install --simulate --no-install-recommends "${packages[@]}" 2> /dev/null | awk '/^Inst lib/ { print $2 }')
 }
 
 # The sources of other locales, and the C library's messages in German.
@@ -134,22 +134,10 @@ has_kdc() { [[ -x target/kerberos/usr/sbin/krb5kdc && -x target/kerberos/usr/sbi
 # Helm and a control plane, for the tests of the chart. Debian has neither, so they come from conda-forge.
 install_kubernetes() {
   PATH=$PWD/target/kubernetes/bin:$PATH
-  if ! has_kubernetes && type -P micromamba > /dev/null; then
-    echo "Installing Helm and the control plane of Kubernetes …"
-    micromamba create -y -q -p "$PWD/target/kubernetes" -c conda-forge kubernetes-helm kubernetes-server=1.34 etcd > /dev/null
-  fi
+  has_kubernetes || install_from_conda kubernetes kubernetes-helm kubernetes-server=1.34 etcd
 }
 
 has_kubernetes() { type -P helm etcd kube-apiserver kube-controller-manager > /dev/null; }
-
-# A store with S3's interface that people run in production, for the long tests of remote storage.
-install_seaweedfs() {
-  PATH=$PWD/target/seaweedfs/bin:$PATH
-  if ! type -P weed > /dev/null && type -P micromamba > /dev/null; then
-    echo "Installing SeaweedFS …"
-    micromamba create -y -q -p "$PWD/target/seaweedfs" -c conda-forge seaweedfs > /dev/null
-  fi
-}
 
 # Microsoft's emulator of Azure Blob Storage. Its 450 packages take a minute to install, which the gate cannot spare.
 install_azurite() {
@@ -163,34 +151,7 @@ install_azurite() {
 # npm writes this file last.
 has_azurite() { [[ -f target/azurite/node_modules/.package-lock.json ]]; }
 
-# A reader of Iceberg tables that shares no code with their writer.
-install_pyiceberg() {
-  if ! has_pyiceberg && type -P micromamba > /dev/null; then
-    echo "Installing pyiceberg …"
-    micromamba create -y -q -p "$PWD/target/pyiceberg" -c conda-forge pyiceberg pyarrow > /dev/null
-  fi
-}
-
 has_pyiceberg() { [[ -x target/pyiceberg/bin/pyiceberg ]]; }
-
-# Spark with Iceberg, which works on a table beside the worker. Maven copies only what has changed.
-install_spark() {
-  [[ -d target/spark ]] || echo "Installing Spark …"
-  mvn -B -q -f it-tests/spark package < /dev/null
-}
-
-# The identity provider for single sign-on at the console.
-install_keycloak() {
-  [[ -d target/keycloak ]] || echo "Installing Keycloak …"
-  mvn -B -q -f it-tests/keycloak package < /dev/null
-}
-
-# Kafka Connect with Debezium, and its database.
-install_debezium() {
-  [[ -d target/debezium ]] || echo "Installing Debezium …"
-  mvn -B -q -f it-tests/debezium package < /dev/null
-  install_postgresql
-}
 
 # Debian's PostgreSQL, and psycopg 3 for the manual's programs in Python. The setting keeps the package from starting a server.
 install_postgresql() {
@@ -206,24 +167,7 @@ install_postgresql() {
 
 has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null && examples/python-with psycopg > /dev/null; }
 
-# Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
-install_serializers() {
-  if ! has_serializers && type -P micromamba > /dev/null; then
-    echo "Installing Confluent's serializers for Python …"
-    micromamba create -y -q -p "$PWD/target/serializers" -c conda-forge python=3.12 python-confluent-kafka=2.14 attrs authlib \
-      cachetools certifi fastavro googleapis-common-protos httpx jsonschema libprotobuf orjson protobuf > /dev/null
-  fi
-}
-
 has_serializers() { [[ -x target/serializers/bin/python && -x target/serializers/bin/protoc ]]; }
-
-# OpenTelemetry for the traces of the Python package. Debian has none.
-install_opentelemetry() {
-  if ! has_opentelemetry && type -P micromamba > /dev/null; then
-    echo "Installing OpenTelemetry for Python …"
-    micromamba create -y -q -p "$PWD/target/opentelemetry" -c conda-forge python=3.12 opentelemetry-sdk grpcio protobuf > /dev/null
-  fi
-}
 
 has_opentelemetry() { [[ -x target/opentelemetry/bin/python ]] || examples/python-with grpc opentelemetry.sdk > /dev/null; }
 

@@ -18,10 +18,10 @@ tree_hash() (
 # has_passed TREE PART
 has_passed() { [[ -n $1 && -f target/passed/$1/$2 ]]; }
 
-# record_passed TREE PART FLAKY_CLASSES: the record names the classes that needed a second attempt, each in a line.
+# record_passed TREE PART: the record names the classes that needed a second attempt, each in a line.
 record_passed() {
   mkdir -p "target/passed/$1"
-  printf '%s' "$3" > "target/passed/$1/$2"
+  cp target/flaky.txt "target/passed/$1/$2"
 }
 
 # flaky_in_record TREE PART

@@ -11,8 +11,8 @@
   <name>Lograft tests with real processes</name>
 
   <properties>
-    <tests.tags>${process.tags}</tests.tags>
-    <tests.skip>${process.skip}</tests.skip>
+    <!-- All tests here need the packaged jars, so Failsafe runs them. -->
+    <skipUnitTests>true</skipUnitTests>
   </properties>
 
   <dependencies>
@@ -58,7 +58,7 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
+        <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Testcontainers needs no image of its own: containers are removed by the tests, and the engine is local. -->
           <environmentVariables>
@@ -70,12 +70,12 @@
              Next to other tests their brokers would take minutes to start, so they run afterwards, alone. -->
         <executions>
           <execution>
-            <id>default-test</id>
-            <configuration><excludedGroups>${tests.excluded},docker</excludedGroups></configuration>
+            <id>processes</id>
+            <configuration><excludedGroups>${excludedGroups},docker</excludedGroups></configuration>
           </execution>
           <execution>
             <id>in-containers</id>
-            <goals><goal>test</goal></goals>
+            <goals><goal>integration-test</goal></goals>
             <configuration><groups>docker &amp; (${process.tags})</groups><forkCount>1</forkCount></configuration>
           </execution>
         </executions>
@@ -109,11 +109,6 @@
   </build>
 
   <profiles>
-    <!-- bin/test gives a failed class of this module a second attempt, and then decides. So the build must go on. -->
-    <profile>
-      <id>second-attempt</id>
-      <properties><maven.test.failure.ignore>true</maven.test.failure.ignore></properties>
-    </profile>
     <!-- bin/test builds two modules at a time. Beside the simulations a broker might start too slowly, so this module waits for them. -->
     <profile>
       <id>simulations-first</id>

@@ -13,7 +13,7 @@
 
   <properties>
     <library.versions.skip>false</library.versions.skip>
-    <test.forks>1</test.forks>
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -12,9 +12,11 @@
   <name>Lograft under Kafka's own integration tests</name>
 
   <properties>
-    <tests.tags>${process.tags}</tests.tags>
-    <tests.skip>${process.skip}</tests.skip>
-    <test.forks>3</test.forks>
+    <!-- All tests here need the packaged jars, so Failsafe runs them. -->
+    <skipUnitTests>true</skipUnitTests>
+    <forkCount>3</forkCount>
+    <!-- These tests depend on timing, and each stands alone. -->
+    <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
   </properties>
 
   <!-- Kafka's server is on this class path, as its tests name its classes. The brokers are processes that run from
@@ -47,4 +49,10 @@
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-failsafe-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

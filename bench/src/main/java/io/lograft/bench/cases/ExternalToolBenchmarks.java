@@ -112,7 +112,6 @@ final class ExternalToolBenchmarks {
                         "broker-node/log",
                         "-am",
                         "-Dtest=CompactionBench",
-                        "-Dsurefire.failIfNoSpecifiedTests=false",
                         "-Dcompaction.bench=" + trial.workbench().newDirectory("compaction"),
                         "-Dcompaction.runs=1",
                         "-Dcompaction.records=" + options.scaled(options.number("RECORDS", 5_000_000)),

@@ -54,9 +54,7 @@ abstract class KafkaSuite {
                 tests.all().stream().filter(test -> known.reason(test.name()).isPresent());
             default -> Arrays.stream(asked.split(",")).flatMap(tests::named);
         };
-        // bin/test repeats only the methods that have failed, because all of them take long.
-        String only = System.getProperty("kafka.only", ".*");
-        return found.filter(test -> test.subject() == subject && test.name().matches(only))
+        return found.filter(test -> test.subject() == subject)
                 .map(test -> DynamicTest.dynamicTest(test.name(), () -> check(test)));
     }
 

@@ -20,26 +20,29 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 class TestRunnerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final List<String> REAL_FILES =
-            List.of("bin/test", "it-tests/report.sh", "it-tests/passed.sh", "it-tests/times.sh", "it-tests/hunt.sh");
+    private static final List<String> REAL_FILES = List.of(
+            "bin/test",
+            "it-tests/passed.sh",
+            "it-tests/hunt.sh",
+            "it-tests/src/test/java/io/lograft/it/report/TestReport.java",
+            "it-tests/src/test/java/io/lograft/it/report/ClassResult.java",
+            "it-tests/src/test/java/io/lograft/it/report/ClassTimes.java");
 
     /**
-     * Notes its arguments. It prints target/says-SUBJECT, or for a second attempt target/says-again. Without such a file, it
-     * says that a test has passed.
+     * Notes its arguments, and leaves the reports in target/reports-SUBJECT, or for a second attempt those in target/reports-again.
+     * Without such a folder, it leaves those in target/reports-usual.
      */
     private static final String MAVEN = """
             echo "$*" >> target/calls
             subject=$(echo "$*" | sed -n 's/.*-Dprocess.tags=\\([a-z-]*\\).*/\\1/p')
-            case $* in *-Dtest=*) [ ! -f target/says-again ] || subject=again ;; esac
-            if [ -f "target/says-$subject" ]; then exec cat "target/says-$subject"; fi
-            echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0'
+            case $* in *-Dit.test=*) subject=again ;; esac
+            [ -d "target/reports-$subject" ] || subject=usual
+            mkdir -p it-tests/target/failsafe-reports
+            cp -r "target/reports-$subject/." it-tests/target/failsafe-reports
             """;
 
-    private static final String PASSED = "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0\n";
-    private static final String FAILED = """
-            [ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1.0 s <<< FAILURE! -- in io.lograft.it.ATest
-            [ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0
-            """;
+    private static final String PASSED = "";
+    private static final String FAILED = "<failure message=\"expected 1 but was 2\"/>";
 
     @TempDir
     Path checkout;
@@ -54,24 +57,27 @@ class TestRunnerTest {
                 outside_programs=spark
                 prepare_machine() { :; }; need_node() { :; }; start_docker() { :; }; tags_to_leave_out() { echo none; }
                 """);
-        for (String script : List.of(
-                "bin/lograft", "config/checks/lint", "examples/conformance", "broker-node/simulation/fuzz/run")) {
+        writeScript("bin/lograft", "echo " + System.getProperty("java.home") + "\n");
+        report("usual", "it.UsualTest", 1, PASSED);
+        for (String script : List.of("config/checks/lint", "examples/conformance", "broker-node/simulation/fuzz/run")) {
             writeScript(script, "");
         }
         writeScript("bin/mvn", MAVEN);
         for (String file : REAL_FILES) {
+            Files.createDirectories(checkout.resolve(file).getParent());
             Files.copy(Shell.ROOT.resolve(file), checkout.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         shell().run(TIMEOUT, "sh", "-c", "git init -q && git add --all").orFail();
     }
 
     @Test
+    @Tag("long")
     void theWholeSuiteRepeatsOnlyWhatHasNotPassedForTheseFiles() throws Exception {
-        write("target/says-groups", FAILED);
+        report("groups", "it.ATest", 1, FAILED);
         assertThat(test("--all").status()).isEqualTo(1);
         assertThat(openParts()).containsExactly("groups");
 
-        Files.delete(checkout.resolve("target/says-groups"));
+        report("groups", "it.ATest", 1, PASSED);
         assertThat(callsOf("--all")).singleElement().asString().contains("-Dprocess.tags=groups ", "-Dtests.all=true");
         assertThat(callsOf("--all")).isEmpty();
 
@@ -85,15 +91,18 @@ class TestRunnerTest {
     }
 
     @Test
+    @Tag("long")
     void aPartCountsOnlyIfAllOfItHasPassedAtItsLastRun() throws Exception {
-        write("target/says-upgrade", "Left out for lack of history: version 0.1.0\n" + PASSED);
-        write("target/says-console", "Left out: the browser\n" + PASSED);
+        report("upgrade", "it.ATest", 1, PASSED);
+        write("target/reports-upgrade/ATest-output.txt", "Left out for lack of history: version 0.1.0\n");
+        report("console", "it.ATest", 1, PASSED);
+        write("target/reports-console/ATest-output.txt", "Left out: the browser\n");
         assertThat(test("upgrade", "console", "groups", "faults", "packaging", "--no-docker")
                         .orFail())
-                .contains("For lack of history: version 0.1.0");
+                .contains("for lack of history: version 0.1.0");
         test("storage", "-Dtests.seeds=1").orFail();
         test("--gate", "kafka").orFail();
-        write("target/says-faults", FAILED);
+        report("faults", "it.ATest", 1, FAILED);
         assertThat(test("faults").status()).isEqualTo(1);
 
         assertThat(openParts())
@@ -103,8 +112,8 @@ class TestRunnerTest {
 
     @Test
     void aRecordNamesTheClassThatNeededASecondAttempt() throws Exception {
-        write("target/says-groups", FAILED);
-        write("target/says-again", took("it.ATest", 1) + PASSED);
+        report("groups", "it.ATest", 1, FAILED);
+        report("again", "it.ATest-again", 1, PASSED);
 
         test("groups", "faults").orFail();
 
@@ -112,11 +121,41 @@ class TestRunnerTest {
     }
 
     @Test
-    void aFailureOutsideOfAnyClassFailsThePart() throws Exception {
-        write("target/says-groups", "[ERROR] Tests run: 1, Failures: 0, Errors: 1, Skipped: 0\n");
+    void aClassThatFailsTwiceFailsTheRun() throws Exception {
+        report("groups", "it.ATest", 1, FAILED);
+        report("again", "it.ATest-again", 1, FAILED);
 
-        assertThat(test("groups").status()).isEqualTo(1);
-        assertThat(openParts()).contains("groups");
+        Shell.Result result = test("--gate", "groups");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.out()).contains("ATest#works: expected 1 but was 2", "0 passed, 1 failed");
+    }
+
+    @Test
+    void aUnitTestGetsNoSecondAttempt() throws Exception {
+        report("usual", "broker.ATest", 1, FAILED);
+
+        assertThat(test().status()).isEqualTo(1);
+        assertThat(Files.readAllLines(checkout.resolve("target/calls"))).hasSize(1);
+    }
+
+    @Test
+    void aFailureOfMavenOrOfALinterFailsTheRunAlthoughAllTestsHavePassed() throws Exception {
+        writeScript("config/checks/lint", "exit 1\n");
+        assertThat(test("--quick", "lint").status()).isEqualTo(1);
+
+        writeScript("bin/mvn", MAVEN + "exit 1\n");
+        assertThat(test().status()).isEqualTo(1);
+    }
+
+    @Test
+    void continuousIntegrationMayLeaveNothingOut() throws Exception {
+        write("target/reports-usual/ATest-output.txt", "Left out: the browser\n");
+
+        Shell.Result result = shell().with("CI", "true").run(TIMEOUT, "sh", "bin/test", "--gate", "console");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("may leave nothing out");
     }
 
     @Test
@@ -129,47 +168,42 @@ class TestRunnerTest {
 
     @Test
     void aPartWithoutTestsFails() throws Exception {
-        write("target/says-groups", "");
+        Files.createDirectory(checkout.resolve("target/reports-groups"));
 
         assertThat(test("groups").err()).contains("no test ran");
         assertThat(openParts()).contains("groups");
     }
 
     @Test
-    void everyTurnRunsTheGate() throws Exception {
-        List<String> gate = callsOf("--gate");
-
-        assertThat(gate).singleElement().asString().contains("-Pchecks", "|upgrade", ",long,");
-        assertThat(callsOf("--turn", "1")).isEqualTo(gate);
-        assertThat(callsOf("--turn", "3")).isEqualTo(gate);
+    void theGateHasEverySubjectWithoutTheLongTests() throws Exception {
+        assertThat(callsOf("--gate")).singleElement().asString().contains("=clients|", "|upgrade", ",long,");
     }
 
     @Test
     void aSlowerClassIsReportedButASlowerMachineIsNot() throws Exception {
         write(".ci/class-times.txt", "# Times\ngate ATest 20\ngate BTest 30\ngate CTest 20\nquick ATest 3\n");
-        write(
-                "target/says-groups",
-                took("ATest", 40)
-                        + took("BTest", 60)
-                        + took("CTest", 50)
-                        + took("CTest$Inner", 40)
-                        + took("NewTest", 30)
-                        + took("ShortTest", 1)
-                        + PASSED);
+        report("groups", "ATest", 40, PASSED);
+        report("groups", "BTest", 60, PASSED);
+        report("groups", "CTest", 50, PASSED);
+        report("groups", "CTest$Inner", 40, PASSED);
+        report("groups", "NewTest", 30, PASSED);
+        report("groups", "ShortTest", 1, PASSED);
 
         String report = test("--gate", "groups").orFail();
 
         assertThat(report.substring(report.indexOf("== Slower")))
-                .containsPattern("CTest +90 s, expected 40 s")
-                .containsPattern("NewTest +30 s, not listed yet")
+                .containsPattern("CTest: 90 s, expected 40 s")
+                .containsPattern("NewTest: 30 s, not listed yet")
                 .doesNotContain("ATest", "BTest", "ShortTest");
         assertThat(checkout.resolve("target/class-times.txt"))
                 .hasContent("# Times\ngate ATest 40\ngate BTest 60\ngate CTest 90\ngate NewTest 30\nquick ATest 3\n");
     }
 
-    private static String took(String name, int seconds) {
-        return "[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: " + seconds
-                + ".0 s -- in io.lograft." + name + "\n";
+    /** Lets Maven report a class with one test, whose element has this content. */
+    private void report(String subject, String name, int seconds, String outcome) throws IOException {
+        write(
+                "target/reports-" + subject + "/TEST-io.lograft." + name + ".xml",
+                "<testsuite time=\"" + seconds + "\"><testcase name=\"works\">" + outcome + "</testcase></testsuite>");
     }
 
     private List<String> openParts() throws Exception {
