@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code processBatches} commits. The topic has ten records in one batch, so lists of four begin at 0, 4 and 8. */
 @Timeout(60)
+@Tag("slow")
 class ConsumerBatchesTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final ProducerRecord INVOICE = ProducerRecord.of("invoices", "an invoice");

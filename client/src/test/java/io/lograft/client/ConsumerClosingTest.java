@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each way of closing does with a poll that the application has not confirmed. The topic has ten records. */
 @Timeout(60)
+@Tag("slow")
 class ConsumerClosingTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Duration SHORT = Duration.ofMillis(20);

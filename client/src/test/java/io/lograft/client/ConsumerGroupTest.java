@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers of a group, over real connections to brokers in this process. */
 @Timeout(60)
+@Tag("slow")
 class ConsumerGroupTest {
     private static final Duration SHORT = Duration.ofMillis(20);
     private static final ConsumerOptions MANUAL =
@@ -399,7 +400,6 @@ class ConsumerGroupTest {
     }
 
     @Test
-    @Tag("slow")
     void closingTheClientFailsAPendingFetchOfCommittedOffsets() throws Exception {
         fake.createTopic("orders", 1);
         fake.groups.refuseToFetch(ErrorCode.COORDINATOR_NOT_AVAILABLE);

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What goes wrong between client and brokers, over real connections. */
 @Timeout(60)
+@Tag("slow")
 class FailureTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final int RECORDS = 5_000;
@@ -46,7 +47,6 @@ class FailureTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_ENOUGH_REPLICAS", "OUTCOME_UNKNOWN", "BREAK_BEFORE", "BREAK_AFTER", "MOVE_LEADER"})
-    @Tag("slow")
     void aFaultInTheMiddleLosesDoublesAndReordersNothing(Fault fault) {
         AtomicInteger batches = new AtomicInteger();
         fake.faults(partition -> batches.incrementAndGet() % 7 == 3 ? fault : Fault.NONE);
@@ -133,7 +133,6 @@ class FailureTest {
     }
 
     @Test
-    @Tag("slow")
     void anIdleClientAsksAnotherBrokerIfItsOwnHasNoController() {
         CompletableFuture<Object> asked = CompletableFuture.anyOf(fake.ignoreWatches(2), fake.ignoreWatches(3));
         fake.loseController();

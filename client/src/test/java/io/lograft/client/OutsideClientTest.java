@@ -13,6 +13,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client beside containers or behind a tunnel, for which the brokers' addresses lead nowhere or to other brokers. */
 @Timeout(60)
+@Tag("slow")
 class OutsideClientTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 

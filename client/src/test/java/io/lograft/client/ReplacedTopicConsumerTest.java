@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A consumer has read five records of an assigned partition, whose topic is then restored or recreated. */
 @Timeout(60)
+@Tag("slow")
 class ReplacedTopicConsumerTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Duration SHORT = Duration.ofMillis(20);
@@ -57,7 +58,6 @@ class ReplacedTopicConsumerTest {
     }
 
     @Test
-    @Tag("slow")
     void itContinuesAfterARestoreThatOnlyTheIncarnationShows() {
         fake.restoreUnseen("orders");
         awaitMetadata();

@@ -20,6 +20,7 @@ import org.apache.iceberg.data.Record;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IcebergRowWriterTest {
     private static final long DAY_MS = 86_400_000;
 
@@ -85,7 +86,6 @@ class IcebergRowWriterTest {
     }
 
     @Test
-    @Tag("slow")
     void noDamageToAPayloadCostsARow() throws Exception {
         rig.avroFields("{'name':'l','type':{'type':'array','items':['null','R','string']}}");
         damage("{'l':['größe',null,{'l':['x']}]}");
@@ -131,7 +131,6 @@ class IcebergRowWriterTest {
     }
 
     @Test
-    @Tag("slow")
     void aTableGetsNoMoreColumnsThanItsLimit() throws Exception {
         for (String prefix : List.of("a", "b", "c", "d")) {
             rig.schema(

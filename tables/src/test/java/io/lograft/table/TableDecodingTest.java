@@ -20,9 +20,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.iceberg.data.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Values without a schema id, keys, and mistakes of the setup. */
+@Tag("slow")
 class TableDecodingTest {
     private static final String CONNECT = "{'schema':{'type':'struct','optional':false,'fields':[%s]},'payload':%s}";
 

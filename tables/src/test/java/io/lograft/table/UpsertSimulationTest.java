@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A table equals its source at the offsets that it stores, whatever happens to the workers. */
 @Tag("seeded")
+@Tag("slow")
 class UpsertSimulationTest {
     private static final int STEPS = 25;
 

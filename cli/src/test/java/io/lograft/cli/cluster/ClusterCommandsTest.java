@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("slow")
 class ClusterCommandsTest {
     private final InputStream realInput = System.in;
     private FakeCluster fake;
@@ -367,7 +368,6 @@ class ClusterCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void anUnreachableBootstrapAddressFailsWithAdvice() throws IOException {
         // A socket that does not listen refuses connections, and keeps other tests from taking its port.
         try (Socket reserved = new Socket()) {

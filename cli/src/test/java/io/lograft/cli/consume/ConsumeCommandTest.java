@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code consume} while partitions, offsets and the coordinator change. */
 @Timeout(60)
+@Tag("slow")
 class ConsumeCommandTest {
     private static final TopicPartition FIRST = new TopicPartition("orders", 0);
     private static final TopicPartition SECOND = new TopicPartition("orders", 1);
@@ -189,7 +190,6 @@ class ConsumeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void readingContinuesWhileTheCoordinatorRefusesCommits() throws InterruptedException {
         fake.createTopic("orders", 1);
         Running reader = new Running("consume", "orders", "--group", "g", "--from-beginning");

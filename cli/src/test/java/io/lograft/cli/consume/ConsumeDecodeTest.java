@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("slow")
 final class ConsumeDecodeTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -84,7 +85,6 @@ final class ConsumeDecodeTest {
     }
 
     @Test
-    @Tag("slow")
     void refusesUnusableOptions() {
         assertThat(consume("--schema-registry", url)).isEqualTo(2);
         assertThat(consume("--decode", "--schema-registry", "registry:8081")).isEqualTo(2);

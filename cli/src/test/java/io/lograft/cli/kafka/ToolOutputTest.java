@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the tools print, as scripts for Kafka read it. The texts were compared with those of Kafka's own tools. */
+@Tag("slow")
 class ToolOutputTest {
     @TempDir
     Path directory;
@@ -116,7 +117,6 @@ class ToolOutputTest {
     }
 
     @Test
-    @Tag("slow")
     void allSettingsOfATopicAreDescribedWithoutAKafkaListener() {
         cluster.createTopic("orders", 1);
 

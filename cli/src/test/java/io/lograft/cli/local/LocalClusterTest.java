@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against processes of a stand-in for the broker. */
+@Tag("slow")
 class LocalClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -64,7 +65,6 @@ class LocalClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void startsAllBrokersAndFindsThemAgain() throws Exception {
         assertThat(cluster.start(TIMEOUT)).containsExactly(1, 2);
         LocalCluster again = LocalCluster.open(directory, 0);
@@ -186,7 +186,6 @@ class LocalClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void theListenersChangeOnlyWhenAllBrokersStart() throws Exception {
         cluster.start(TIMEOUT);
         Optional<String> usual = cluster.kafkaBootstrap();

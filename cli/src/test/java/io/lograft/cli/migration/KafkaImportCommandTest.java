@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source has ten batches of one record, from 1970. */
 @Timeout(60)
+@Tag("slow")
 class KafkaImportCommandTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Map<String, String> NO_RETENTION = Map.of("retention.ms", "-1");

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code produce} makes of its input, and what it says of it. */
 @Timeout(60)
+@Tag("slow")
 class ProduceCommandTest {
     private final InputStream realInput = System.in;
     private FakeCluster fake;
@@ -228,7 +229,6 @@ class ProduceCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aSignalWritesWhatWasReadAndSaysHowMuch() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

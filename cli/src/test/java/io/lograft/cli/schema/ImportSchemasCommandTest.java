@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The registry is imported from the files that a restore of the metadata has left below {@code unclaimed/}. */
 @Timeout(60)
+@Tag("slow")
 class ImportSchemasCommandTest {
     private static final SchemaDefinition SCHEMA = SchemaDefinition.of("AVRO", "\"int\"");
 
@@ -70,7 +71,6 @@ class ImportSchemasCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aDirectoryWithoutTheRegistryIsRefused() throws IOException {
         writeLog("orders-0");
 

@@ -31,12 +31,14 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry's client against a server with TLS. It is in this package, which can issue certificates. */
+@Tag("slow")
 final class HttpRegistryTest {
     private CertificateAuthorityDirectory issued;
     private Path files;

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mirror's PEM files against a socket that shakes hands and closes. This package can issue certificates. */
+@Tag("slow")
 final class MirrorOverTlsTest {
     private static final String OWN = "ssl.certificate.location=tls.crt\nssl.key.location=tls.key\n";
 
@@ -72,7 +73,6 @@ final class MirrorOverTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ssl.ca.location=ca.crt", "ssl.truststore.location=ca.crt"})
-    @Tag("slow")
     void theCertificatesBesideTheFileAreUsed(String authority) throws Exception {
         assertThat(connect(OWN + authority)).hasMessageContaining("has closed the connection");
 

@@ -30,8 +30,10 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.parquet.Parquet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IcebergTableMaintenanceTest {
     /** Every snapshot and every file of a test is old then. */
     private static final Instant MUCH_LATER = Instant.parse("2200-01-01T00:00:00Z");

@@ -44,12 +44,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long runs and large clusters. {@code -Dtests.seeds=N} tries more seeds. */
+@Tag("slow")
 final class BalanceSimulationTest {
     private static final int SEEDS = TestSize.of(1, 2);
 
     @Test
     @Tag("seeded")
-    @Tag("slow")
     void anUnevenSteadyLoadEndsInADayWithoutMoves() {
         for (long seed : TestSeeds.of(SEEDS).toArray()) {
             Random random = new Random(seed);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the balancer does for each kind of event, in a {@link SimulatedCluster}. */
+@Tag("slow")
 final class ClusterBalancerTest {
 
     @Test
@@ -368,7 +369,6 @@ final class ClusterBalancerTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("seeded")
     void aRebalanceSpreadsAnyClusterOverItsRacksAndReleasesWhatItMoves() {
         for (long seed : TestSeeds.of(30).toArray()) {
@@ -395,7 +395,6 @@ final class ClusterBalancerTest {
     }
 
     @Test
-    @Tag("slow")
     void aPlanThatAnOperatorHasOvertakenIsRefused() {
         SimulatedCluster cluster = new SimulatedCluster("----");
         PartitionId partition = cluster.topic(1, 1, GB, 0);
@@ -412,7 +411,6 @@ final class ClusterBalancerTest {
     }
 
     @Test
-    @Tag("slow")
     void aNewBrokerThatRackRepairHasGivenManySmallReplicasStillGetsItsShareOfBytes() {
         SimulatedCluster cluster = new SimulatedCluster("aab");
         cluster.topic(26, 3, GB / 1_000, 0);

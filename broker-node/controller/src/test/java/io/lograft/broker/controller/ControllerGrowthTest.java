@@ -43,12 +43,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Ages the metadata by the real rules, while the controller's tasks see each change. Afterwards neither the metadata nor
  * any task may keep more than before.
  */
+@Tag("slow")
 final class ControllerGrowthTest {
     private static final long ROUND_MS = 600_000;
     private static final PartitionId ORDERS = new PartitionId(new TopicId(1, 1), 0);

@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three brokers with one disk each. Broker 1 is the controller. */
+@Tag("slow")
 final class BrokerHealthEvaluatorTest {
     private static final BrokerHealthSample IDLE = new BrokerHealthSample(
             List.of(), new OfThreads(0, 0, 0, 0, 5, 100), new OfLinks(List.of(), Map.of()), new OfCommits(Map.of(), 0));

@@ -37,6 +37,7 @@ import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class AclEvaluatorTest {
     private static final Resource ORDERS = Resource.topic("orders");
 
     @Test
+    @Tag("slow")
     void decidesAsKafkasAuthorizerDoes() throws Exception {
         Random random = new Random(15);
         List<Operation> operations = List.copyOf(EnumSet.range(Operation.ALL, Operation.IDEMPOTENT_WRITE));

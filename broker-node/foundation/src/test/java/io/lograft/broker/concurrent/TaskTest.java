@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -130,6 +131,7 @@ final class TaskTest {
     }
 
     @Test
+    @Tag("slow")
     void manyTasksThatNeverWaitDoNotDeepenTheStack() {
         TaskQueue queue = new TaskQueue(manual.loop(), 1);
         queue.execute(() -> Task.sleep(1));

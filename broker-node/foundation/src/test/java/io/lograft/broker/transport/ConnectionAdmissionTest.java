@@ -208,6 +208,7 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    @Tag("slow")
     void relayedStreamsThatAreNotReadCountWithTheirWindows() throws Exception {
         start(NEVER);
         byte[] response = SubscribeResponse.newBuilder()

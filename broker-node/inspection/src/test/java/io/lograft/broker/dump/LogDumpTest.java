@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class LogDumpTest {
     @TempDir
     private File root;
@@ -58,7 +59,6 @@ final class LogDumpTest {
     }
 
     @Test
-    @Tag("slow")
     void findsEveryFlippedBit() throws IOException {
         SampleDirectory.write(root);
         List<String> missed = new ArrayList<>();

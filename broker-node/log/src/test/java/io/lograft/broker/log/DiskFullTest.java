@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a log and its directory do when the disk is full, at every operation; appends are in PartitionLogTest. */
+@Tag("slow")
 final class DiskFullTest {
     private static final int BATCHES = 40;
     private static final int OPERATIONS_MAX = 60;

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * bench/kafka-segments.sh} made them, and the lists of what Kafka's consumer reads in them. {@code -Dkafka.log=DIR} names
  * a directory with others.
  */
+@Tag("slow")
 class KafkaLogTest {
     private static final Path GOLDEN = Path.of(System.getProperty("kafka.log", "src/test/resources/golden/kafka"));
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log with transactions is damaged, and then repaired from a peer, copied, truncated or given up. */
+@Tag("slow")
 final class LogDamageTest {
     private static final int END = 48;
     private static final LogConfig CONFIG = LogHarness.SMALL.withTailBytesMax(0);
@@ -142,7 +143,6 @@ final class LogDamageTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void aFlippedBitCostsExactlyItsBatchUntilAPeerFillsIt(Moment moment) throws IOException {
         for (long offset : LongStream.range(0, END).toArray()) {
             for (int field : List.of(7, 8, 11, 16, 20, 26, 50, 60, 66)) {
@@ -342,7 +342,6 @@ final class LogDamageTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void aPowerCutAtAnyStepOfARepairLosesNothing(FaultyFileStore.Loss loss) throws IOException {
         for (int operations = 1; ; operations++) {
             damage(Moment.KILLED, () -> {

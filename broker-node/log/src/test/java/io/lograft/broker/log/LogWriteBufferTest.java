@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ final class LogWriteBufferTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aFollowerThatGetsAReaderOrBecomesLeaderServesWhatItWroteDirectly(FileSystemKind kind, @TempDir Path root)
             throws IOException {
         create(kind.storeAt(root), LogConfig.DEFAULTS.withSegmentBytes(2 * MIB));

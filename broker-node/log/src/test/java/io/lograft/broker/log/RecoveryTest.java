@@ -85,6 +85,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aLastSegmentCutAnywhereKeepsTheWholeBatches() throws IOException {
         int size = (int) original.sizeBytes(lastSegment);
         for (int cut = 0; cut < size; cut++) {
@@ -202,6 +203,7 @@ final class RecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void everySideFileMayBeLostTornOrEmptyAfterACleanStop() throws IOException {
         LogHarness harness = recover(original);
         harness.closeCleanly(0);

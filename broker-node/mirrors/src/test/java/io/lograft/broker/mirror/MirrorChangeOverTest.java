@@ -29,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MirrorChangeOverTest {
@@ -150,6 +151,7 @@ final class MirrorChangeOverTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailingPromotionThatIsKilledAfterAnyStepIsUndone() {
         killAfterEachStep(
                 stuck -> {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a leader's recurring tasks cost with a history in remote storage, and with ten times that history. */
+@Tag("slow")
 final class TieredHistoryGrowthTest {
     private static final RemoteLogLimits USUAL = RemoteLogLimits.of(1024, 4);
     private static final RemoteObjectKeys OLD_KEYS =
@@ -167,7 +168,6 @@ final class TieredHistoryGrowthTest {
     }
 
     @Test
-    @Tag("slow")
     void aWholeSweepTakesTheSameRequestsForEachListing() {
         for (int objectCount : List.of(3_000, 30_000)) {
             OldPartition partition = new OldPartition(objectCount, new RemoteLogLimits(1024, 32, 5_000, 200_000, 4));
@@ -183,7 +183,6 @@ final class TieredHistoryGrowthTest {
     }
 
     @Test
-    @Tag("slow")
     void aPurgeTakesTwoRequestsForEachListingAndLeavesNothingInTheMetadata() {
         for (int objectCount : List.of(2_000, 20_000)) {
             TieredBroker broker = new OldPartition(objectCount, USUAL).broker;

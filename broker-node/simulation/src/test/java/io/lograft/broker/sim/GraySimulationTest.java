@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sick disks, threads and links, and brokers that are only busy. {@code -Dtests.seed=N} replays one seed with its last events. */
 @Tag("simulation")
+@Tag("slow")
 class GraySimulationTest {
     /** Mistakes of the controller, planted by changing its verdicts on their way into the metadata. */
     enum GrayMistake {
@@ -88,14 +89,12 @@ class GraySimulationTest {
 
     /** The controller's disk hangs first, and the broker that it would hand over to is blocked next. */
     @Test
-    @Tag("slow")
     void twoSickVotersDoNotHandTheControllerRoleBackAndForth() {
         new GrayRun(Ailment.SECOND_HUNG_DISK, 3, UnaryOperator.identity()).run();
     }
 
     /** All disks hang, and a follower that has been writing has nothing more to flush. */
     @Test
-    @Tag("slow")
     void anIdleFollowerWithAHungDiskGetsNoLeaderships() {
         new GrayRun(Ailment.ALL_DISKS_HUNG, 2, UnaryOperator.identity()).run();
     }

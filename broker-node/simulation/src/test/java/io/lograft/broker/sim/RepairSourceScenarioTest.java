@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The same batch is damaged in all replicas of a simulated cluster, and its only intact copy is somewhere else. */
 @Tag("simulation")
+@Tag("slow")
 class RepairSourceScenarioTest {
     private static final String SEGMENT = "/00000000000000000000.log";
     private static final String FIRST = "events-0" + SEGMENT;
@@ -51,7 +52,6 @@ class RepairSourceScenarioTest {
     }
 
     @Test
-    @Tag("slow")
     void theBucketRepairsAllReplicas() {
         tell(SimWorkload.TIERED, () -> {
             assertThat(cluster.alterTopic(Map.of(LOCAL_BYTES, "100000000"))).isTrue();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Old segments rot in a simulated cluster under load. Every story ends with a comparison of all replicas' files. */
 @Tag("simulation")
+@Tag("slow")
 class ScrubScenarioTest {
     private static final ScrubConfig FAST = new ScrubConfig(16 << 20, 1_000);
     private static final String FIRST = "events-0/00000000000000000000.log";
@@ -74,7 +75,6 @@ class ScrubScenarioTest {
     }
 
     @Test
-    @Tag("slow")
     void theScrubPausesAndResumesWithItsRate() {
         tell(FAST, () -> {
             RepairService repairs = cluster.process(1).member().repairs();
@@ -123,7 +123,6 @@ class ScrubScenarioTest {
     }
 
     @Test
-    @Tag("slow")
     void aPassKeepsItsRateAndContinuesAfterAKill() {
         // Each of the small segments takes two seconds.
         tell(new ScrubConfig(32 << 10, 4_000), () -> {
@@ -152,7 +151,6 @@ class ScrubScenarioTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
-    @Tag("slow")
     @Tag("seeded")
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
         int scrubbedRuns = 0;

@@ -49,6 +49,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void noSeedBreaksAPromiseOfTransactionsInACompactedTopic() {
         run(SimWorkload.COMPACTED_TRANSACTIONS, FIXED_COMPACTED_TRANSACTION_SEEDS);
     }
@@ -61,6 +62,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void noSeedBreaksAPromiseOfTransactionsToReadersOfFollowers() {
         run(SimWorkload.FOLLOWER_TRANSACTIONS, FIXED_FOLLOWER_TRANSACTION_SEEDS);
     }
@@ -73,6 +75,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void noSeedBreaksAPromiseOfAQueueOnACompactedTopic() {
         run(SimWorkload.COMPACTED_QUEUES, FIXED_COMPACTED_QUEUE_SEEDS);
     }
@@ -85,6 +88,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void noSeedBreaksAPromiseOfTransactionsInATieredTopic() {
         run(SimWorkload.TIERED_TRANSACTIONS, FIXED_TIERED_TRANSACTION_SEEDS);
     }
@@ -97,6 +101,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void uploadsAreCommittedTheSameWayEveryTime() {
         // The faults of some seeds leave little time for uploads.
         long commits = 0;
@@ -112,6 +117,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aQueueFinishesAndBuriesRecordsTheSameWayEveryTime() {
         SimCluster cluster = new SimCluster(1, SimWorkload.QUEUES, Mutation.NONE, false);
 
@@ -151,6 +157,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void transactionsCommitAndFailTheSameWayEveryTime() {
         SimWorkload workload = SimWorkload.COMPACTED_TRANSACTIONS;
         SimCluster cluster = new SimCluster(1, workload, Mutation.NONE, false);
@@ -163,6 +170,7 @@ class SimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("slow")
     void compactionRemovesValuesAndTombstonesTheSameWayEveryTime() {
         // The faults of some seeds leave no time for a tombstone to expire.
         long removedValues = 0;

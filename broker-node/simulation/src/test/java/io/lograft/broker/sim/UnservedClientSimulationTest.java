@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must also end soon after them.
  */
 @Tag("simulation")
+@Tag("slow")
 class UnservedClientSimulationTest {
     private static final long OUTAGE_MS = 33_000;
 
@@ -112,7 +113,6 @@ class UnservedClientSimulationTest {
     @EnumSource(
             names = {"ALL_DISKS_HANG", "STORE_REFUSES"},
             mode = EnumSource.Mode.EXCLUDE)
-    @Tag("slow")
     void aCoordinatorsOutageIsNamedByItsEffect(Outage outage) {
         anOutageIsNamedByItsEffect(outage);
     }
@@ -120,7 +120,6 @@ class UnservedClientSimulationTest {
     @ParameterizedTest
     @EnumSource
     @Tag("seeded")
-    @Tag("slow")
     void anOutageIsNamedWhileItLasts(Outage outage) {
         TestSeeds.of(TestSize.of(1, 4)).stream()
                 .forEach(seed -> assertThatCode(() -> run(outage, seed, UnaryOperator.identity()))

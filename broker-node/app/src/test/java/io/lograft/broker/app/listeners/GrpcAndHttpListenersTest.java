@@ -47,9 +47,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What every gRPC tool expects to find beside the services. */
+@Tag("slow")
 class GrpcAndHttpListenersTest {
     private static final String SERVICE = "lograft.v1.MetadataService";
 

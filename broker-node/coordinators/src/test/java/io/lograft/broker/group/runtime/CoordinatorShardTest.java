@@ -50,6 +50,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard over a real replica that leads alone, on a disk in memory, with the broker's own threads. */
 @Timeout(60)
+@Tag("slow")
 final class CoordinatorShardTest {
     private static final BrokerId SELF = new BrokerId(1);
     private static final PartitionId OFFSETS = new PartitionId(new TopicId(1, 2), 0);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A queue's log whose oldest records are only in remote storage. */
+@Tag("slow")
 final class CachingQueueLogTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "local.retention.bytes=1", "remote.upload.interval.ms=1000");

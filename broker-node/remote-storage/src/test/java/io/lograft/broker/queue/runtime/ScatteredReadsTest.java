@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What queues, consumers and searches download if they jump around. The topic is five times the cache of chunks. */
+@Tag("slow")
 final class ScatteredReadsTest {
     private static final int COUNT = 3_000;
     private static final int VALUE_BYTES = 4_000;

@@ -26,12 +26,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the store sends, and what it makes of answers that Azurite never gives. */
+@Tag("slow")
 final class AzureBlobStoreTest {
     private static final String KEY = "hunter22".repeat(11);
     private static final String SAS = "sp=r&sig=hunter22%2Bhunter22";

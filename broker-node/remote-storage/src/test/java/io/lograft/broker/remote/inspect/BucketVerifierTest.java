@@ -26,12 +26,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies what the real uploader has stored: about a dozen objects, some of which are listed in pages. */
+@Tag("slow")
 final class BucketVerifierTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");

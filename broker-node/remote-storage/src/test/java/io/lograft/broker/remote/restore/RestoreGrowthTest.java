@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores of a partition with more keys than one listing has. */
+@Tag("slow")
 final class RestoreGrowthTest {
     private static final String URL = "s3://bucket/shop";
     private static final int YOUNG = 2_100;

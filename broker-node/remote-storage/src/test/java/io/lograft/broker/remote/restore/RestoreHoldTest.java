@@ -47,6 +47,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Deletions after a restore point, with the real writer, leader, uploader and restore. The test stands in for the
  * coordinators.
  */
+@Tag("slow")
 final class RestoreHoldTest {
     private static final String URL = "s3://bucket";
     private static final long HOLD_MS = 120_000;

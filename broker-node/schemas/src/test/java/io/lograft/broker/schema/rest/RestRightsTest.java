@@ -9,8 +9,10 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.schema.store.ModelSchemaLog;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RestRightsTest {
     private static final String REFERS = ",'references':[{'name':'Order','subject':'shared','version':1}]";
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * of a failed run are kept.
  */
 @Tag("simulation")
+@Tag("slow")
 class CombinedSimulationTest {
     private static final int FIXED_SEEDS = TestSize.of(4, 18);
     private static final Path TRACES = Path.of("target/combined");
@@ -58,7 +59,6 @@ class CombinedSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
 

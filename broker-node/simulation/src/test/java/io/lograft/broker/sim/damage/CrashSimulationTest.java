@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Crashes of any brokers with a fault of one disk. {@code -Dtests.seed=N} replays one seed, and prints its last events. */
 @Tag("simulation")
+@Tag("slow")
 class CrashSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
@@ -35,7 +36,6 @@ class CrashSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
     @Tag("seeded")
-    @Tag("slow")
     void aLackOfDescriptorsIsNeitherDamageNorAFailedDisk(SimWorkload workload) {
         List<String> logged = new ArrayList<>();
         for (long seed : TestSeeds.of(TestSize.of(1, 30)).toArray()) {
@@ -53,7 +53,6 @@ class CrashSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    @Tag("slow")
     void aDeliberateMistakeIsFound(ElectionMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks(), 150, seed -> new CrashRun(seed, SimWorkload.PLAIN, mistake).run());

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Damage to all replicas at once. {@code -Dtests.seed=N} replays one seed, and prints its last events. */
 @Tag("simulation")
+@Tag("slow")
 class DamageSimulationTest {
     @ParameterizedTest
     @EnumSource(
@@ -33,14 +34,12 @@ class DamageSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aCompactedLeaderDoesNotCommitAnAbortedTransactionWhenItGivesUpARange() {
         assertThatCode(new DamageRun(37, SimWorkload.COMPACTED_TRANSACTIONS, DamageMistake.NONE)::run)
                 .doesNotThrowAnyException();
     }
 
     @Test
-    @Tag("slow")
     void aSeedLeadsToTheSameRunEveryTime() {
         assertThat(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run())
                 .isEqualTo(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run());

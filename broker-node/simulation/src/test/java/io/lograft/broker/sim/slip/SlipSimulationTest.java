@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each slip of an operator, on one broker or on all. {@code -Dtests.seed=N} replays one seed, and prints its last events. */
 @Tag("simulation")
+@Tag("slow")
 class SlipSimulationTest {
     @ParameterizedTest
     @EnumSource
@@ -20,7 +21,6 @@ class SlipSimulationTest {
 
     @Test
     @Tag("seeded")
-    @Tag("slow")
     void aLogThatAnUncleanElectionHasReplacedIsNotDeletedWhenItReturns() {
         run(Slip.FORGOTTEN_DIRECTORY, SlipRun::runWithUncleanElections);
     }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * as any run does: all is uploaded, the bucket equals the manifests, and consumers read all records from the start.
  */
 @Tag("simulation")
+@Tag("slow")
 class TieringScenarioTest {
     private SimCluster cluster;
 
@@ -82,7 +83,6 @@ class TieringScenarioTest {
     /** The leader has read the last object's producers, stored the next object, or stored the manifest. */
     @ParameterizedTest
     @ValueSource(strings = {"get .*/0/.*\\.log", "put .*/0/.*\\.log", "put .*/0/.*\\.manifest"})
-    @Tag("slow")
     void aLeaderThatWakesAfterItsSuccessorsUploadsLeavesNoGapAndNoGarbage(String lastCall) {
         tell(TieringScenarioTest::keepsAll, () -> {
             SimProcess paused = leader().process();
@@ -141,7 +141,6 @@ class TieringScenarioTest {
     }
 
     @Test
-    @Tag("slow")
     void writesContinueAndNoReplicaDropsARecordWhileTheStoreStalls() {
         tell(TieringScenarioTest::keepsAll, () -> {
             bucket().troubleAll(SimBucket.Trouble.STALLED);
