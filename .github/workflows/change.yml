@@ -27,6 +27,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/setup-node@v6
         with:
           node-version: 26
@@ -39,7 +42,9 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: logs
-          path: target/*.log
+          path: |
+            target/*.log
+            **/target/*-reports/
 
   quick:
     strategy:
@@ -56,6 +61,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       # On a Mac, /bin/bash is the old version that every user has.
       - run: /bin/bash bin/lograft quickstart --once
         env:
@@ -66,4 +74,6 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: logs-${{ matrix.runner }}
-          path: target/*.log
+          path: |
+            target/*.log
+            **/target/*-reports/

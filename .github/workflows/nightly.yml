@@ -24,6 +24,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/setup-node@v6
         with:
           node-version: 26
@@ -43,7 +46,9 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: logs
-          path: target/*.log
+          path: |
+            target/*.log
+            **/target/*-reports/
 
   hunt:
     runs-on: ubuntu-24.04
@@ -58,6 +63,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: bin/test hunt 150
       - if: failure()
         uses: actions/upload-artifact@v6
