@@ -113,6 +113,7 @@
     <!-- -DskipTests skips all tests, -DskipUnitTests those of Surefire, and -DskipITs those of Failsafe. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- A build of the product alone does not check the format. -->
     <maven.test.skip>false</maven.test.skip>
     <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
@@ -270,7 +271,6 @@
           <configuration>
             <includes><include>**/*Test.java</include></includes>
             <groups>${process.tags}</groups>
-            <skipTests>${skipTests}</skipTests>
           </configuration>
           <executions>
             <execution><id>processes</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>

@@ -40,7 +40,6 @@
               <includeScope>runtime</includeScope>
               <stripVersion>true</stripVersion>
               <prependGroupId>true</prependGroupId>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>
