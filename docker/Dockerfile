@@ -2,13 +2,13 @@
 #
 #   docker build -f docker/Dockerfile -t lograft/broker .
 #
-# From the jars that Maven has packaged on this machine, on a base image that has Java 25 (make docker-image):
+# From the jars that Maven has packaged on this machine, on a base image that has Java 25.0.3 or later (make docker-image):
 #
 #   docker build -f docker/Dockerfile -t lograft/broker --target prebuilt --build-arg BASE=eclipse-temurin:25-jre .
 
-# Has a JDK 25 at JAVA_HOME, Maven and bash.
+# Has a JDK 25.0.3 or later at JAVA_HOME, Maven 3.10 or later, and bash.
 ARG BUILDER=maven:3.10-eclipse-temurin-25
-# Has glibc, libstdc++, and a shell with the usual commands. Testcontainers' modules for Kafka, "nc -z" and cub need bash.
+# Has glibc, libstdc++, and bash with the usual commands.
 ARG BASE=debian:13-slim
 # "off" leaves out the start-up caches.
 ARG LOGRAFT_AOT=on
@@ -16,7 +16,6 @@ ARG LOGRAFT_AOT=on
 # Everything but Java and the jars.
 FROM ${BASE} AS common
 COPY bin /opt/lograft/bin
-COPY docker/lograft /opt/lograft/bin/lograft
 COPY config/broker.properties config/command-logging.properties config/logback-json.xml /opt/lograft/config/
 COPY docker/image /opt/lograft/image
 RUN sh /opt/lograft/image/install
@@ -54,8 +53,10 @@ RUN docker/java-runtime.sh "$JAVA_HOME" /out/java
 COPY . .
 # The text of Maven's settings.xml, for a proxy or a mirror. The image gets nothing of this stage but the files below.
 ARG MAVEN_SETTINGS
-RUN sh docker/build-jars \
-    && tar -xzf "$(LOGRAFT_BUILD=never packaging/dist)" -C /out --strip-components=1
+RUN if [ -n "$MAVEN_SETTINGS" ]; then printf '%s\n' "$MAVEN_SETTINGS" > settings.xml && export MAVEN_ARGS='-s settings.xml'; fi \
+    && rm -rf cli/target tables/target \
+    && archive=$(packaging/dist) \
+    && tar -xzf "$archive" -C /out --strip-components=1
 
 FROM common
 COPY --from=build /out/java /opt/lograft/java

@@ -4,21 +4,14 @@
 #
 #   docker/base-image.sh [NAME]     default name: lograft/base
 #
-# With a registry at hand any image with Java 25 and a shell does as well: BASE=… make docker-image
+# With a registry at hand any image with Java 25.0.3 or later and bash does as well: BASE=… make docker-image
 set -euo pipefail
 
 name=${1:-lograft/base}
 
 fail() { echo "error: $*" >&2; exit 1; }
 
-jdk=
-for candidate in "${LOGRAFT_JAVA_HOME:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do
-  if [[ -n $candidate && -x $candidate/bin/jlink ]] && grep -q '^JAVA_VERSION="\(2[5-9]\|[3-9][0-9]\)' "$candidate/release"; then
-    jdk=$candidate
-    break
-  fi
-done
-[[ -n $jdk ]] || fail "no JDK 25 with jlink is installed"
+jdk=$("$(dirname "$0")/../bin/lograft" --build-tools)
 if ! type -P busybox > /dev/null || ldd "$(type -P busybox)" > /dev/null 2>&1; then
   if [[ $(id -u) != 0 ]] || ! type -P apt-get > /dev/null; then fail "busybox-static is needed; install it"; fi
   (apt-cache show busybox-static || apt-get update -q) > /dev/null 2>&1

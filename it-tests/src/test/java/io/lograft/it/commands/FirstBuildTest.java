@@ -2,6 +2,7 @@ package io.lograft.it.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.it.fixtures.ScriptedJava;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ class FirstBuildTest {
     @BeforeEach
     void checkOut() throws IOException {
         checkout = directory.resolve("Ann's clone");
-        for (String script : List.of("bin/lograft", "bin/jvm-options", "docker/build-jars")) {
+        for (String script : List.of("bin/lograft", "bin/jvm-options", "packaging/dist")) {
             Files.createDirectories(checkout.resolve(script).getParent());
             Files.copy(Shell.ROOT.resolve(script), checkout.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
@@ -49,8 +50,6 @@ class FirstBuildTest {
         Files.writeString(checkout.resolve(MAVEN_OPTIONS), "-gs\n" + noSettings + "\n");
         launcher = checkout.resolve("bin/lograft").toString();
         tools = Files.createDirectory(directory.resolve("tools"));
-        // As root, the launcher would install a JDK.
-        script(tools.resolve("id"), "echo 1000");
     }
 
     private Shell visitor() {
@@ -64,59 +63,56 @@ class FirstBuildTest {
 
     @Test
     void aJavaWithoutACompilerIsNoJdk() throws Exception {
-        // The launcher would find this machine's JDKs, so it is made to look where there are none.
-        Files.writeString(
-                Path.of(launcher), Files.readString(Path.of(launcher)).replaceAll("/usr/lib/jvm|/opt/java", "none"));
-        script(tools.resolve("java"), "exit 1");
-        script(tools.resolve("mvn"), "exit 1");
-        String runtime = java(directory.resolve("runtime")).toString();
+        Path runtime = ScriptedJava.create(directory.resolve("runtime"), "25.0.3", "exit 1");
 
-        for (String variable : List.of("JAVA_HOME", "LOGRAFT_JAVA_HOME")) {
-            Shell shell = visitor().with("JAVA_HOME", "").with(variable, runtime);
-            for (String argument : List.of("--version", "--build-tools")) {
-                assertThat(shell.run(TIMEOUT, launcher, argument).err())
-                        .as("%s with %s", argument, variable)
-                        .startsWith("error: JDK_MISSING: ")
-                        .contains("javac", "openjdk-25-jdk-headless")
-                        .hasLineCount(1);
-            }
+        for (String argument : List.of("--version", "--build-tools")) {
+            assertThat(visitor()
+                            .with("JAVA_HOME", runtime.toString())
+                            .run(TIMEOUT, launcher, argument)
+                            .err())
+                    .startsWith("error: JDK_MISSING: JAVA_HOME=" + runtime + " has no compiler javac")
+                    .contains("openjdk-25-jdk-headless")
+                    .hasLineCount(1);
         }
     }
 
     @Test
-    void aBuildPassesOverARuntimeForAJdk() throws Exception {
-        Path jdk = java(directory.resolve(".sdkman/candidates/java/25.99.1"));
-        script(jdk.resolve("bin/javac"), "exit 1");
-        Shell shell =
-                visitor().with("JAVA_HOME", java(directory.resolve("runtime")).toString());
-
-        assertThat(shell.run(TIMEOUT, launcher, "--build-tools").orFail()).isEqualTo(jdk + "\n");
+    void aBuildNeedsMaven310OrLater() throws Exception {
+        Path mvn = tools.resolve("mvn");
+        for (String version : List.of("3.8.7", "3.9.11")) {
+            ScriptedJava.program(mvn, "printf '\\033[1mApache Maven " + version + "\\033[m\\n'");
+            assertThat(lastLine(visitor().run(TIMEOUT, launcher, "--version")))
+                    .startsWith("error: MAVEN_MISSING: " + mvn + " is Maven " + version + ", ")
+                    .contains("install Maven 3.10 or later");
+        }
+        for (String version : List.of("3.10.0", "4.0.0-rc-5")) {
+            ScriptedJava.program(mvn, "echo Apache Maven " + version);
+            assertThat(visitor().run(TIMEOUT, launcher, "--build-tools").orFail())
+                    .isEqualTo(System.getProperty("java.home") + "\n");
+        }
     }
 
     @Test
-    void aFailedDownloadNamesMavensSettings() throws Exception {
+    void aFailedBuildShowsMavensErrorsAndNamesItsSettings() throws Exception {
         Path settings = Files.writeString(directory.resolve("settings.xml"), closedMirror());
         Files.writeString(checkout.resolve(MAVEN_OPTIONS), "-s\n" + settings + "\n", StandardOpenOption.APPEND);
 
-        assertThat(lastLine(visitor().run(TIMEOUT, launcher, "--version")))
-                .startsWith("error: BUILD_FAILED: Maven could not download")
-                .contains("proxy", "~/.m2/settings.xml");
+        Shell.Result result = visitor().run(TIMEOUT, launcher, "--version");
+
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("http://127.0.0.1:1/");
+        assertThat(lastLine(result)).startsWith("error: BUILD_FAILED: ").contains("proxy", "~/.m2/settings.xml");
     }
 
     @Test
-    void anotherFailureIsNotTakenForADownload() throws Exception {
-        Files.writeString(checkout.resolve("pom.xml"), "<project>");
+    void theImagesBuildTakesMavensSettingsAndNamesThemIfItFails() throws Exception {
+        String step = Files.readString(Shell.ROOT.resolve("docker/Dockerfile"))
+                .replaceFirst("(?s).*\nARG MAVEN_SETTINGS\nRUN (.*?)\n\n.*", "$1");
 
-        assertThat(lastLine(visitor().run(TIMEOUT, launcher, "--version")))
-                .startsWith("error: BUILD_FAILED: the build failed");
-    }
+        Shell.Result result = visitor().with("MAVEN_SETTINGS", closedMirror()).run(TIMEOUT, "sh", "-c", step);
 
-    @Test
-    void theImagesBuildTakesMavensSettingsAndNamesThemIfADownloadFails() throws Exception {
-        Shell.Result result = visitor().with("MAVEN_SETTINGS", closedMirror()).run(TIMEOUT, "sh", "docker/build-jars");
-
-        assertThat(result.out()).contains("http://127.0.0.1:1/");
-        assertThat(lastLine(result)).contains("proxy", "MAVEN_SETTINGS=\"$(cat ~/.m2/settings.xml)\"");
+        assertThat(result.err()).contains("http://127.0.0.1:1/");
+        assertThat(lastLine(result)).contains("proxy", "MAVEN_SETTINGS");
     }
 
     @Test
@@ -133,18 +129,6 @@ class FirstBuildTest {
                 .contains("bin/test --gate");
     }
 
-    @Test
-    void theCachesAreMadeInAPathWithAnApostrophe() throws Exception {
-        Path dist = checkout.resolve("cli/target/dist");
-        Files.createFile(Files.createDirectories(dist.resolve("lib")).resolve("lograft-cli-1.jar"));
-        script(checkout.resolve("bin/make-caches"), "echo cache | tee \"$3/broker.aot\" > \"$3/command.aot\"");
-
-        Shell.Result result = visitor().with("LOGRAFT_AOT", "on").run(TIMEOUT, launcher, "--prepare");
-
-        assertThat(result.bothOrFail()).isEmpty();
-        assertThat(dist).isDirectoryContaining("glob:**/broker-*.aot").isDirectoryNotContaining("glob:**/training.*");
-    }
-
     /** Maven cannot connect to this mirror, because no program listens at the port 1. */
     private String closedMirror() {
         return """
@@ -158,17 +142,5 @@ class FirstBuildTest {
     private static String lastLine(Shell.Result failed) {
         assertThat(failed.status()).isOne();
         return failed.err().lines().toList().getLast();
-    }
-
-    /** Makes a Java 25 without a compiler. */
-    private static Path java(Path home) throws IOException {
-        script(Files.createDirectories(home.resolve("bin")).resolve("java"), "exit 1");
-        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25.99.1\"\n");
-        return home;
-    }
-
-    private static void script(Path file, String line) throws IOException {
-        Files.writeString(file, "#!/bin/sh\n" + line + "\n");
-        assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 }

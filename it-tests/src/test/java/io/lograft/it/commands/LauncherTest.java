@@ -3,6 +3,7 @@ package io.lograft.it.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lograft.it.fixtures.ScriptedJava;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.fixtures.StartCaches;
 import java.nio.file.Files;
@@ -22,8 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LAUNCHER = Shell.ROOT.resolve("bin/lograft").toString();
-    private static final String IMAGE_LISTENERS =
-            "grpc://:7400,raft://:7401,http://:7402,kafka://:9092,registry://:8081";
 
     @TempDir
     Path directory;
@@ -42,48 +41,70 @@ class LauncherTest {
     }
 
     @Test
-    void takesTheRightJdkWhateverComesFirst() throws Exception {
-        Path wrong = Files.createDirectories(directory.resolve("bin"));
-        Path java = Files.writeString(wrong.resolve("java"), "#!/bin/sh\nexit 7\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Shell misled = shell.with("PATH", wrong + ":" + System.getenv("PATH"));
-        assertThat(misled.run(TIMEOUT, LAUNCHER, "--version").orFail()).startsWith("lograft ");
+    void takesItsOwnVariableThenJavaHomeAndThenThePath() throws Exception {
+        Path onPath = java("25.0.3");
+        Path usual = java("26");
+        Path own = java("25.0.10");
+        Shell chosen = withFirstOnPath(Files.createSymbolicLink(directory.resolve("java"), onPath.resolve("bin/java")));
+
+        assertThat(chosenJava(chosen)).isEqualTo(onPath);
+        chosen = chosen.with("JAVA_HOME", usual.toString());
+        assertThat(chosenJava(chosen)).isEqualTo(usual);
+        assertThat(chosenJava(chosen.with("LOGRAFT_JAVA_HOME", own.toString()))).isEqualTo(own);
     }
 
     @Test
-    void findsAJdkWhereMacOsKeepsIt() throws Exception {
-        Path jdk = jdkOfAMac("25.99.1");
+    void asksAShimWhereItsJavaIs() throws Exception {
+        String real = System.getProperty("java.home") + "/bin/java";
+        Shell shimmed =
+                withFirstOnPath(ScriptedJava.program(directory.resolve("shims/java"), "exec '" + real + "' \"$@\""));
 
-        assertThat(chosenJdk("")).isEqualTo(jdk);
+        assertThat(shimmed.run(TIMEOUT, LAUNCHER, "--version").orFail()).startsWith("lograft ");
+    }
+
+    /** A good Java lies further down the path. */
+    @ParameterizedTest
+    @CsvSource({"1.8.0_462, is too old", "17.0.16, is too old", "25, JDK-8377811", "25.0.2, JDK-8377811"})
+    void anOlderJavaIsRefusedWithCauseAndCure(String version, String cause) throws Exception {
+        Path old = java(version);
+
+        assertThat(refusal(withFirstOnPath(old.resolve("bin/java"))))
+                .contains(old + "/bin/java on the PATH is Java " + version + ", ", cause);
+        assertThat(refusal(shell.with("JAVA_HOME", old.toString())))
+                .contains("JAVA_HOME=" + old + " is Java " + version + ", ", cause);
     }
 
     @Test
-    void prefersJavaHomeAndThenJdk25ToANewerJdk() throws Exception {
-        Path tested = jdkOfAMac("25.99.1");
-        Path newer = jdkOfAMac("99.0.1");
-        Path older = jdkOfAMac("25.0.0");
+    void whatIsNoJavaIsNamed() throws Exception {
+        Path stubOfMacOs =
+                ScriptedJava.program(directory.resolve("usr/bin/java"), "echo 'No Java is there.' >&2; exit 1");
 
-        assertThat(chosenJdk("")).isEqualTo(tested);
-        assertThat(chosenJdk(older.toString())).isEqualTo(older);
-        assertThat(chosenJdk(newer.toString())).isEqualTo(newer);
-        assertThat(chosenJdk(jdkOfAMac("21.0.1").toString())).isEqualTo(tested);
+        assertThat(refusal(withFirstOnPath(stubOfMacOs))).contains(stubOfMacOs + " on the PATH is no Java");
+        assertThat(refusal(shell.with("LOGRAFT_JAVA_HOME", directory.toString())))
+                .contains("LOGRAFT_JAVA_HOME=" + directory + " is no Java");
     }
 
-    /** Makes a JDK whose java prints the JDK's directory. */
-    private Path jdkOfAMac(String version) throws Exception {
-        Path jdk = directory.resolve("Library/Java/JavaVirtualMachines/" + version + ".jdk/Contents/Home");
-        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho \"${0%/bin/java}\"\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
-        return jdk;
+    /** Makes a Java that prints its directory. */
+    private Path java(String version) throws Exception {
+        return ScriptedJava.create(directory.resolve("jdk " + version), version, "echo \"${0%/bin/java}\"");
     }
 
-    private Path chosenJdk(String javaHome) throws Exception {
-        Shell onAMac = shell.with("HOME", directory.toString())
-                .with("JAVA_HOME", javaHome)
-                .with("LOGRAFT_AOT", "off");
-        return Path.of(onAMac.run(TIMEOUT, LAUNCHER, "--version").orFail().strip());
+    private Shell withFirstOnPath(Path program) {
+        return shell.with("JAVA_HOME", "").with("PATH", program.getParent() + ":" + System.getenv("PATH"));
+    }
+
+    private static Path chosenJava(Shell shell) throws Exception {
+        return Path.of(shell.run(TIMEOUT, LAUNCHER, "--version").orFail().strip());
+    }
+
+    private static String refusal(Shell shell) throws Exception {
+        Shell.Result result = shell.run(TIMEOUT, LAUNCHER, "--version");
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .startsWith("error: JDK_MISSING: ")
+                .contains("install JDK 25.0.3 or later", "set LOGRAFT_JAVA_HOME")
+                .hasLineCount(1);
+        return result.err();
     }
 
     /** macOS has bash 3.2, and the commands of BSD. */
@@ -108,16 +129,6 @@ class LauncherTest {
     }
 
     @Test
-    void aJdkThatIsNoneIsNamedInOneLine() throws Exception {
-        Shell.Result result =
-                shell.with("LOGRAFT_JAVA_HOME", directory.toString()).run(TIMEOUT, LAUNCHER, "--version");
-        assertThat(result.status()).isEqualTo(1);
-        assertThat(result.err())
-                .isEqualTo("error: INVALID_CONFIG: LOGRAFT_JAVA_HOME=" + directory
-                        + " is not a JDK of version 25 or later\n");
-    }
-
-    @Test
     void theStartUpCacheHasNoMachineCodeWhichAnOlderProcessorCouldNotRun() throws Exception {
         assumeTrue(StartCaches.ARE_MADE, "only packaged jars have caches");
         String look = "-XX:AOTMode=on -XX:+AOTAdapterCaching -Xlog:aot+codecache+init";
@@ -125,104 +136,6 @@ class LauncherTest {
                         .run(TIMEOUT, LAUNCHER, "--version")
                         .orFail())
                 .contains("AOT Code Cache is empty");
-    }
-
-    @Test
-    void aContainerHasUtf8AndAllStandardStreams() throws Exception {
-        assertThat(container("echo \"${LC_ALL:-$LC_CTYPE}\"", "topic list").orFail())
-                .isEqualTo("C.UTF-8\n");
-        assertThat(container("readlink /proc/self/fd/0 /proc/self/fd/2", "topic list <&- 2>&-")
-                        .orFail())
-                .isEqualTo("/dev/null\n/dev/null\n");
-    }
-
-    @Test
-    void aContainerHasKafkasCommands() throws Exception {
-        Path link =
-                Files.createSymbolicLink(directory.resolve("kafka-topics.sh"), Shell.ROOT.resolve("docker/lograft"));
-        assertThat(image("echo \"$@\"", link + " --list --bootstrap-server localhost:9092")
-                        .orFail())
-                .endsWith(
-                        " io.lograft.cli.kafka.KafkaTools kafka-topics.sh --list --bootstrap-server localhost:9092\n");
-    }
-
-    @Test
-    void inAContainerOnlyTheWorkerForTablesGetsItsJars() throws Exception {
-        String script = "echo \"$@ $CLASSPATH\"";
-
-        assertThat(container(script, "-b host:7400 table run --topic orders").orFail())
-                .contains("io.lograft.table.TableMain", "/lib/tables/*", "-Xmx512m");
-        assertThat(container(script, "table status").orFail()).doesNotContain("lib/tables");
-    }
-
-    @Test
-    void theImagesDefaultsGiveWayToTheVariablesOfAComposeFile() throws Exception {
-        assertThat(listenersAfter("KAFKA_LISTENERS=PLAINTEXT://:29092", ""))
-                .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402,registry://:8081");
-        assertThat(listenersAfter("KAFKA_ADVERTISED_LISTENERS=INSIDE://kafka:29092,HOST://localhost:9092", ""))
-                .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402,registry://:8081");
-    }
-
-    @Test
-    void theImageKeepsItsDefaultsIfTheBrokerWillIgnoreKafkasVariables() throws Exception {
-        String kafkas = "KAFKA_LISTENERS=PLAINTEXT://:29092";
-        String kept = IMAGE_LISTENERS + " |";
-        assertThat(listenersAfter(kafkas + " LOGRAFT_KAFKA_VARIABLES_ENABLE=false", ""))
-                .isEqualTo(kept);
-        assertThat(listenersAfter(kafkas + " LOGRAFT_ADVERTISED_ADDRESS=broker-1:7400", ""))
-                .isEqualTo(kept);
-        assertThat(listenersAfter(kafkas, "-c broker.properties")).isEqualTo(kept);
-
-        Files.createFile(directory.resolve("meta.properties"));
-        assertThat(listenersAfter(kafkas, "")).as("data of an older version").isEqualTo(kept);
-        Files.createFile(directory.resolve(".kafka-variables"));
-        assertThat(listenersAfter(kafkas, "")).as("data of this version").startsWith("| PLAINTEXT://:29092");
-    }
-
-    @Test
-    void theHealthCheckProbesTheHttpListenerThatTheBrokerHas() throws Exception {
-        String kafkas = "KAFKA_LISTENERS=PLAINTEXT://:29092,http://:8080";
-
-        assertThat(probedAfter(kafkas)).isEqualTo("127.0.0.1 8080");
-        assertThat(probedAfter("KAFKA_LISTENERS=PLAINTEXT://:29092")).isEqualTo("127.0.0.1 7402");
-        assertThat(probedAfter(kafkas + " LOGRAFT_KAFKA_VARIABLES_ENABLE=false"))
-                .isEqualTo("127.0.0.1 7402");
-    }
-
-    /** The host and port of the image's health check. A script takes the place of bash, which would connect. */
-    private String probedAfter(String variables) throws Exception {
-        Path bash = Files.createDirectories(directory.resolve("bin")).resolve("bash");
-        Files.writeString(bash, "#!/bin/sh\necho \"$4 $5\"\n");
-        assertThat(bash.toFile().setExecutable(true)).isTrue();
-        String defaults = "LOGRAFT_LISTENERS=" + IMAGE_LISTENERS + " LOGRAFT_LOG_DIRS=" + directory;
-        return image("exit 1", "-c '" + defaults + " " + variables + " sh docker/lograft ready'")
-                .orFail()
-                .strip();
-    }
-
-    /** The listeners that the image hands to a broker: in Lograft's form, then a bar, then in Kafka's form. */
-    private String listenersAfter(String variables, String options) throws Exception {
-        String defaults = "LOGRAFT_LISTENERS=" + IMAGE_LISTENERS + " LOGRAFT_LOG_DIRS=" + directory;
-        return image(
-                        "echo \"$LOGRAFT_LISTENERS | $KAFKA_CFG_LISTENERS\"",
-                        "-c '" + defaults + " " + variables + " sh docker/lograft broker start " + options + "'")
-                .orFail()
-                .strip();
-    }
-
-    private Shell.Result container(String script, String line) throws Exception {
-        return image(script, "docker/lograft " + line);
-    }
-
-    /** Runs a command of the image with a Java that is this script. */
-    private Shell.Result image(String script, String line) throws Exception {
-        Path bin = Files.createDirectories(directory.resolve("bin"));
-        Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\n" + script + "\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        return Shell.inRoot()
-                .with("PATH", bin + ":" + System.getenv("PATH"))
-                .with("LC_ALL", "POSIX")
-                .run(TIMEOUT, "sh", "-c", "sh " + line);
     }
 
     @Test
@@ -259,16 +172,36 @@ class LauncherTest {
         assertThat(runInShell(LAUNCHER + " --help | true").err()).isEmpty();
     }
 
+    /** The JVM reads the last three variables by itself. */
+    @ParameterizedTest
+    @CsvSource({
+        "LOGRAFT_JAVA_OPTS, -XX:+UseG1GC",
+        "JAVA_TOOL_OPTIONS, -XX:+UseG1GC",
+        "JDK_JAVA_OPTIONS, -XX:+UseParallelGC",
+        "_JAVA_OPTIONS, -XX:+UseZGC",
+        "JAVA_TOOL_OPTIONS, -Xms1500m",
+        "JDK_JAVA_OPTIONS, -XX:InitialHeapSize=1500m",
+        "_JAVA_OPTIONS, -Xms1500m",
+        "_JAVA_OPTIONS, -Xmx128m",
+        "JAVA_TOOL_OPTIONS, -Xshare:auto"
+    })
+    void theUsersOptionsStopNoJvm(String variable, String option) throws Exception {
+        // With --dry-run the JVM starts and loads the main class, but does not run it.
+        Shell user = shell.with("LOGRAFT_JAVA_OPTS", "--dry-run")
+                .with(variable, variable.equals("LOGRAFT_JAVA_OPTS") ? option + " --dry-run" : option);
+
+        for (String command : List.of("topic list", "broker start", "table run")) {
+            Shell.Result result = user.run(TIMEOUT, ("bin/lograft " + command).split(" ", -1));
+            assertThat(result.status()).as("%s: %s", command, result).isZero();
+        }
+    }
+
     @Test
-    void anotherCollectorTakesThePlaceOfOurs() throws Exception {
-        assertThat(shell.with("LOGRAFT_JAVA_OPTS", "-XX:+UseG1GC")
-                        .run(TIMEOUT, LAUNCHER, "--version")
-                        .orFail())
-                .startsWith("lograft ");
-        assertThat(image("echo \"$@\"", "-c 'LOGRAFT_HEAP_OPTS=-XX:+UseZGC sh docker/lograft broker start'")
-                        .orFail())
-                .contains("UseZGC")
-                .doesNotContain("UseSerialGC");
+    void aMistypedOptionIsNamed() throws Exception {
+        Shell.Result result = shell.with("LOGRAFT_JAVA_OPTS", "-XX:+UseG1Gc").run(TIMEOUT, LAUNCHER, "--version");
+
+        assertThat(result.status()).isOne();
+        assertThat(result.err()).contains("Unrecognized VM option 'UseG1Gc'");
     }
 
     @Test
@@ -290,15 +223,36 @@ class LauncherTest {
     }
 
     @Test
-    void inAContainerOnlyTheBrokerGetsItsInitialHeapAndItsAgents() throws Exception {
+    void onlyBrokersAndTheWorkerForTablesGetTheInitialHeapAndTheAgents() throws Exception {
         String options = "-Xms9g -javaagent:exporter.jar -Dcom.sun.management.jmxremote.port=9999 -Dkept=1";
-        String launcher = "-c 'LOGRAFT_JAVA_OPTS=\"" + options + "\" sh docker/lograft ";
+        Shell user = shell.with("LOGRAFT_JAVA_OPTS", options.replace(" -Dkept", "\n-Dkept"));
 
-        assertThat(image("echo \"$@\"", launcher + "topic list'").orFail())
-                .contains("-Dkept=1")
-                .doesNotContain("-Xms", "-javaagent", "jmxremote");
-        assertThat(image("echo \"$@\"", launcher + "broker start'").orFail()).contains("-Xmx9g", options);
-        assertThat(image("echo \"$@\"", launcher + "table run'").orFail()).contains("-Xmx9g", options);
+        for (String command : List.of("topic list", "broker stop")) {
+            assertThat(argumentsOfJava(user, command))
+                    .contains("-Dkept=1")
+                    .doesNotContain("-Xms", "-javaagent", "jmxremote");
+        }
+        assertThat(argumentsOfJava(user, "broker start")).contains("-Xmx9g", options);
+        assertThat(argumentsOfJava(user, "table run")).contains("-Xmx9g", options);
+    }
+
+    @Test
+    void onlyTheWorkerForTablesGetsItsJars() throws Exception {
+        String jars = "/tables/target/dist/*";
+
+        assertThat(argumentsOfJava(shell, "-b host:7400 table run --topic orders"))
+                .contains("io.lograft.table.TableMain", jars, "-Xmx512m");
+        assertThat(argumentsOfJava(shell, "table status")).doesNotContain(jars);
+    }
+
+    /** Leaves out the property with the options of brokers, which each command gets. */
+    private String argumentsOfJava(Shell user, String command) throws Exception {
+        String script =
+                "for word; do case $word in -Dlograft.broker.flags=*) ;; *) printf '%s ' \"$word\" ;; esac; done";
+        Path java = ScriptedJava.create(directory.resolve("jdk"), "25.0.3", script);
+        return user.with("LOGRAFT_JAVA_HOME", java.toString())
+                .run(TIMEOUT, ("bin/lograft " + command).split(" ", -1))
+                .orFail();
     }
 
     @ParameterizedTest
@@ -373,18 +327,12 @@ class LauncherTest {
     }
 
     @Test
-    void aBrokerHasItsYoungGenerationInBothLaunchers() throws Exception {
-        String[] expected = {"-XX:SurvivorRatio=4"};
-
-        assertThat(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx1g -XX:+PrintCommandLineFlags")
-                        .run(TIMEOUT, LAUNCHER, "broker", "start", "--no-such-option")
-                        .out())
-                .contains(expected)
-                .doesNotContain("Inline");
-        assertThat(image("echo \"$@\"", "-c 'LOGRAFT_HEAP_OPTS=-Xmx1g sh docker/lograft broker start'")
-                        .orFail())
-                .contains(expected)
-                .doesNotContain("Inline");
+    void aBrokerGetsItsYoungGenerationAndTheCollectorOfItsHeapOptions() throws Exception {
+        assertThat(argumentsOfJava(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx1g"), "broker start"))
+                .contains("-XX:+UseSerialGC", "-XX:SurvivorRatio=4");
+        assertThat(argumentsOfJava(shell.with("LOGRAFT_HEAP_OPTS", "-XX:+UseZGC"), "broker start"))
+                .contains("UseZGC")
+                .doesNotContain("UseSerialGC", "UseG1GC");
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.ScriptedJava;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -88,15 +88,14 @@ class OtherLocaleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "LANG=$LC_ALL LC_ALL=", "LC_MESSAGES=$LC_ALL LANG=C.UTF-8 LC_ALL=", "LC_ALL=C"})
-    void bothLaunchersGiveEnglishMessages(String assignments) throws Exception {
+    void theLauncherAndTheImageGiveEnglishMessages(String assignments) throws Exception {
         assertThat(run(TURKISH, assignments + " bin/lograft --version > /dev/full")
                         .err())
                 .contains(FULL_DISK);
 
-        Path java =
-                Files.writeString(directory.resolve("java"), "#!/bin/sh\nlocale charmap\ncat pom.xml > /dev/full\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Shell.Result image = run(TURKISH, assignments + " PATH=" + directory + ":$PATH sh docker/lograft topic list");
+        ScriptedJava.create(directory, "25.0.3", "locale charmap\ncat pom.xml > /dev/full");
+        Shell.Result image =
+                run(TURKISH, assignments + " LOGRAFT_JAVA_HOME=" + directory + " docker/image/lograft topic list");
         assertThat(image.out()).isEqualTo("UTF-8\n");
         assertThat(image.err()).contains(FULL_DISK);
     }

@@ -176,11 +176,11 @@ class DockerComposeTest {
 
     @Test
     void cachesThatCannotBeMadeDoNotFailTheBuild() throws Exception {
-        // No JVM starts with this option.
-        String prepare =
-                "docker run --rm --network none -u root -e JAVA_TOOL_OPTIONS=-Xss1 lograft/broker:test --prepare";
+        // No broker starts without this jar.
+        String prepare = "docker run --rm --network none -u root lograft/broker:test"
+                + " sh -c 'rm /opt/lograft/lib/lograft-raft-*.jar && lograft --prepare'";
         assertThat(Shell.inRoot().run(COMMAND_MAX, "sh", "-c", prepare).bothOrFail())
-                .contains("warning: the broker's start-up cache could not be created");
+                .contains("warning: the start-up caches could not be created");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.MissingProgram;
+import io.lograft.it.fixtures.ScriptedJava;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.security.Kdc;
 import io.lograft.testing.FreePorts;
@@ -81,6 +82,7 @@ class InstalledCopyTest {
     @Test
     void thePackageNamesItsArchitectureAndKeepsItsDataFromOtherUsers() throws Exception {
         assertThat(control).containsPattern("Architecture: (amd64|arm64)");
+        assertThat(control).contains("Breaks: openjdk-25-jre-headless (<< 25.0.3)");
         assertThat(packageRoot.resolve("usr/lib/lograft/lib/native")).isDirectory();
         assertThat(packageRoot.resolve("usr/share/lograft/bin/kafka-topics.sh")).isExecutable();
         assertThat(Files.readAllLines(unit)).contains("StateDirectoryMode=0750", "UMask=0027");
@@ -159,38 +161,30 @@ class InstalledCopyTest {
         assertThat(names(next)).isEqualTo(shipped);
     }
 
+    /** The script runs with the package's paths, and with scripts in the place of the system's commands. */
     @Test
-    void withoutAJdkItSaysSoAndInstallsNothing() throws Exception {
-        Path home = unpack("copy");
-        // The launcher would find this machine's JDKs, so it is made to look where there are none.
-        Path launcher = home.resolve("bin/lograft");
-        Files.writeString(launcher, Files.readString(launcher).replaceAll("/usr/lib/jvm|/opt/java", "none"));
-        Path tools = Files.createDirectory(directory.resolve("tools"));
-        script(tools.resolve("id"), "echo 0");
-        script(tools.resolve("java"), "exit 1");
-        script(tools.resolve("apt-cache"), "exit 0");
-        script(tools.resolve("apt-get"), "touch apt-get-was-called");
-        Shell asRoot = new Shell(
-                directory,
-                Map.of(
-                        "PATH",
-                        tools + ":/usr/bin:/bin",
-                        "HOME",
-                        directory.toString(),
-                        "JAVA_HOME",
-                        "",
-                        "LOGRAFT_JAVA_HOME",
-                        ""));
+    void anUpgradeOnAnOlderJavaLeavesTheRunningBrokerAlone() throws Exception {
+        Path tools = directory.resolve("tools");
+        for (String name : List.of("getent", "install", "systemctl", "deb-systemd-invoke")) {
+            ScriptedJava.program(tools.resolve(name), "echo " + name + " \"$@\"");
+        }
+        Path variables = directory.resolve("default");
+        String postinst = Files.readString(Shell.ROOT.resolve("packaging/debian/postinst"))
+                .replace("/usr/bin/lograft", packageRoot + "/usr/bin/lograft")
+                .replace("/etc/default/lograft", variables.toString())
+                .replace("/run/systemd/system", directory.toString());
+        Shell dpkg = new Shell(directory, Map.of("PATH", tools + ":/usr/bin:/bin", "LOGRAFT_AOT", "off"));
+        String[] upgrade = {"sh", "-c", postinst, "postinst", "configure", "0.8.0"};
 
-        Shell.Result result = asRoot.run(LONG, launcher.toString(), "--version");
-        assertThat(result.status()).isOne();
-        assertThat(result.err()).startsWith("error: JDK_MISSING: ").hasLineCount(1);
-        assertThat(directory.resolve("apt-get-was-called")).doesNotExist();
+        Files.writeString(
+                variables, "LOGRAFT_JAVA_HOME=" + ScriptedJava.create(directory.resolve("17"), "17.0.16", ""));
+        Shell.Result refused = dpkg.run(LONG, upgrade);
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("is Java 17.0.16", "dpkg --configure lograft");
+        assertThat(refused.out()).doesNotContain("restart");
 
-        // A checkout does install a JDK, which shows that the call would have been seen.
-        Files.createFile(home.resolve("pom.xml"));
-        asRoot.run(LONG, launcher.toString(), "--version");
-        assertThat(directory.resolve("apt-get-was-called")).exists();
+        Files.writeString(variables, "LOGRAFT_JAVA_HOME=" + System.getProperty("java.home"));
+        assertThat(dpkg.run(LONG, upgrade).orFail()).contains("try-restart lograft.service");
     }
 
     @Test
@@ -392,11 +386,6 @@ class InstalledCopyTest {
 
     private Path output(int id) {
         return directory.resolve("broker-" + id + ".out");
-    }
-
-    private static void script(Path file, String line) throws IOException {
-        assertThat(Files.writeString(file, "#!/bin/sh\n" + line + "\n").toFile().setExecutable(true))
-                .isTrue();
     }
 
     private static Set<String> names(Path home) throws IOException {

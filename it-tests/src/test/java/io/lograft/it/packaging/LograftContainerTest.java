@@ -62,10 +62,12 @@ class LograftContainerTest {
                 assertThat(subjects).hasContent("[]");
             }
             assertThat(broker.execInContainer("cat", "/proc/1/maps").getStdout())
-                    .contains("/opt/lograft/broker.aot");
+                    .containsPattern("/opt/lograft/broker-[\\d.]+aot");
             var command = broker.execInContainer(
                     "sh", "-c", "LOGRAFT_JAVA_OPTS='-XX:AOTMode=on -XX:+PrintCommandLineFlags' lograft topic list");
-            assertThat(command.getStdout()).as(command.getStderr()).contains("command.aot", "orders");
+            assertThat(command.getStdout())
+                    .as(command.getStderr())
+                    .contains("AOTCache=/opt/lograft/command-", "orders");
 
             var table = broker.execInContainer(
                     "env LOGRAFT_JAVA_OPTS= lograft table run --topic orders --to lake --until-end".split(" ", -1));

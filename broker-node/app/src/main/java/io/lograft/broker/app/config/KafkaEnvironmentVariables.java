@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  *
  * <p>Versions up to 0.2.0 ignored these variables. An upgrade must not change addresses or retention, so a broker with
  * data from such a version, or with a properties file, reads the variables only if that is explicitly enabled.
- * {@code docker/lograft} follows the same rules when it drops the image's defaults.
+ * {@code docker/image/kafka-setup} follows the same rules when it drops the image's defaults.
  *
  * @param settings the settings under Lograft's keys
  * @param namesListeners true if the variables define the listeners, which may then run without security
