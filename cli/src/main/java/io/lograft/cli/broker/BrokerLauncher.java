@@ -15,16 +15,8 @@ import java.util.Set;
  * process runs in a new operating system session, so it outlives the terminal.
  */
 public final class BrokerLauncher {
-    /** System property with the JVM flags of a broker, a line each. */
+    /** System property with the JVM flags of a broker, a line each. {@code bin/lograft} sets it. */
     public static final String FLAGS_PROPERTY = "lograft.broker.flags";
-
-    private static final List<String> DEFAULT_FLAGS = List.of(
-            "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow",
-            "-XX:+UseSerialGC",
-            "-XX:+ExitOnOutOfMemoryError",
-            "-XX:MetaspaceSize=128m",
-            "-Xmx512m");
 
     private BrokerLauncher() {}
 
@@ -38,8 +30,7 @@ public final class BrokerLauncher {
     public static Process start(List<String> arguments, Path output, Set<String> shadowed) throws IOException {
         List<String> command = new ArrayList<>(inNewSession());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        String flags = System.getProperty(FLAGS_PROPERTY, "");
-        command.addAll(flags.isBlank() ? DEFAULT_FLAGS : flags.lines().toList());
+        command.addAll(System.getProperty(FLAGS_PROPERTY, "").lines().toList());
         command.add("-D" + StdoutFileRotator.FILE_PROPERTY + "=" + output);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));

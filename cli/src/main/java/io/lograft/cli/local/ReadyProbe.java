@@ -28,30 +28,6 @@ public final class ReadyProbe {
     private ReadyProbe() {}
 
     /**
-     * The health check of a container: exit status 0 if the broker is ready, else 1.
-     *
-     * @param args a port, or the listeners of the broker as its configuration has them
-     */
-    public static void main(String[] args) {
-        System.exit(isReady(httpListener(args[0])) ? 0 : 1);
-    }
-
-    /** Where the HTTP listener among these is reached from this machine. */
-    static InetSocketAddress httpListener(String listeners) {
-        String scheme = "http://";
-        int start = listeners.indexOf(scheme);
-        String address = start < 0 ? listeners : listeners.substring(start + scheme.length());
-        int end = address.indexOf(',');
-        address = (end < 0 ? address : address.substring(0, end)).trim();
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, Math.max(0, colon)).replace("[", "").replace("]", "");
-        int port = Integer.parseInt(address.substring(colon + 1));
-        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::")
-                ? loopback(port)
-                : new InetSocketAddress(host, port);
-    }
-
-    /**
      * Returns whether the broker at this local HTTP port reports that it is ready. Any other response, or none, gives
      * false.
      */

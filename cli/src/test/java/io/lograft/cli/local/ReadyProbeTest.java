@@ -61,19 +61,6 @@ class ReadyProbeTest {
         assertThat(ReadyProbe.state(server.getAddress()).text()).isEqualTo("its HTTP port does not answer");
     }
 
-    @Test
-    void findsTheHttpListenerAmongAllOfABroker() {
-        assertThat(ReadyProbe.httpListener("7402"))
-                .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7402));
-        assertThat(ReadyProbe.httpListener("grpc://:7400,raft://:7401,http://:8080"))
-                .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8080));
-        assertThat(ReadyProbe.httpListener("http://127.0.0.2:8081, grpc://0.0.0.0:7400"))
-                .isEqualTo(new InetSocketAddress("127.0.0.2", 8081));
-        assertThat(ReadyProbe.httpListener("raft://[::]:7401,http://[::]:8082"))
-                .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8082));
-        assertThat(ReadyProbe.httpListener("http://[::1]:8083")).asString().endsWith(":8083");
-    }
-
     /** The system gives a connection any port of its range, that which it is to reach among them. */
     @Test
     @Tag("slow")
