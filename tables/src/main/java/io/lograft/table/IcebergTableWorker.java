@@ -16,8 +16,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The main loop of {@code lograft table run}, which writes topics to Iceberg tables. The workers divide the topics
@@ -25,6 +28,7 @@ import java.util.TreeMap;
  * Owned by: the command's thread.
  */
 final class IcebergTableWorker {
+    private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWorker.class);
     private static final Duration TURN = Duration.ofMillis(100);
 
     /** How long the last commits may take after a signal. */
@@ -40,6 +44,12 @@ final class IcebergTableWorker {
     private final Map<String, Running> running = new TreeMap<>();
     private final Map<String, TableCommitCore> cores = new HashMap<>();
     private volatile boolean isSignalled;
+
+    /**
+     * The error that has ended a task's thread, such as a class that does not link. It ends the worker, which would
+     * otherwise keep the table from the other workers, and never write it.
+     */
+    private volatile Optional<CliFailure> crash = Optional.empty();
 
     private IcebergTableWorker(TableWorkerContext setup, TableWorkerGroupMember group) {
         this.setup = setup;
@@ -77,6 +87,7 @@ final class IcebergTableWorker {
                 progress.show(backlogs());
                 publishLastReports();
             }
+            throwIfFatal();
             return result();
         } finally {
             tasks().forEach(IcebergTableWriterTask::stop);
@@ -85,9 +96,7 @@ final class IcebergTableWorker {
 
     private void turn(TableBackfillProgress progress) {
         Set<String> assigned = group.poll(TURN);
-        setup.start().fatalFailure().ifPresent(failure -> {
-            throw failure;
-        });
+        throwIfFatal();
         if (isSignalled) {
             tasks().forEach(IcebergTableWriterTask::stop);
         } else if (!job.isUntilEnd()) {
@@ -99,6 +108,12 @@ final class IcebergTableWorker {
             }
         });
         progress.show(backlogs());
+    }
+
+    private void throwIfFatal() {
+        crash.or(setup.start()::fatalFailure).ifPresent(failure -> {
+            throw failure;
+        });
     }
 
     /** Returns true if nothing more is read, so that the backfill shows no further progress. */
@@ -135,11 +150,15 @@ final class IcebergTableWorker {
                 first -> new TableCommitCore(
                         job.adoption().filter(way -> setup.firstTopics().contains(topic)), job.acceptsGaps()));
         IcebergTableWriterTask task = new IcebergTableWriterTask(setup, topic, core);
-        running.put(
-                topic,
-                new Running(
-                        task,
-                        Thread.ofPlatform().daemon().name("table " + topic).start(task)));
+        Thread thread = Thread.ofPlatform()
+                .daemon()
+                .name("table " + topic)
+                .uncaughtExceptionHandler((_, error) -> {
+                    LOG.error("the task of topic {} has crashed", topic, error);
+                    crash = Optional.of(new CliFailure("INTERNAL", topic + ": " + error));
+                })
+                .start(task);
+        running.put(topic, new Running(task, thread));
     }
 
     /**

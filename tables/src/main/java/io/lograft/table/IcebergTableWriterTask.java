@@ -148,7 +148,8 @@ final class IcebergTableWriterTask implements Runnable {
             while (!isStopping() && !(job.isUntilEnd() && isAtEnd)) {
                 tryRound(catalog);
             }
-        } catch (IOException | RuntimeException | InterruptedException | LinkageError | StackOverflowError fatal) {
+        } catch (IOException | RuntimeException | InterruptedException | StackOverflowError fatal) {
+            // One topic's deeply nested schema must not stop the other tables. Any other Error ends the worker.
             reportState(State.STOPPED, TableFailureFormatter.of(fatal));
         }
     }
