@@ -3,18 +3,16 @@ package io.lograft.cli.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.cli.Main;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
@@ -31,16 +29,14 @@ final class ConsumeDecodeTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private FakeCluster fake;
-    private HttpServer registry;
+    private LoadBalancedServer registry;
     private String url;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() {
         fake = new FakeCluster(1);
-        registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        registry.createContext("/schemas", ConsumeDecodeTest::answer);
-        registry.start();
-        url = "http://127.0.0.1:" + registry.getAddress().getPort();
+        registry = LoadBalancedServer.start(ConsumeDecodeTest::answer);
+        url = registry.url();
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer()) {
             cluster.admin().createTopic(NewTopic.of("orders").withPartitions(1).withReplication(1));
@@ -54,7 +50,7 @@ final class ConsumeDecodeTest {
 
     @AfterEach
     void stop() {
-        registry.stop(0);
+        registry.close();
         fake.close();
     }
 
@@ -101,10 +97,11 @@ final class ConsumeDecodeTest {
     }
 
     private static void answer(HttpExchange exchange) throws IOException {
-        boolean isKnown = exchange.getRequestURI().getPath().equals("/schemas/ids/1");
+        String path = exchange.getRequestURI().getPath();
+        boolean isKnown = path.equals("/schemas/ids/1");
         String body = isKnown
                 ? "{\"schema\":\"{\\\"type\\\":\\\"array\\\",\\\"items\\\":\\\"int\\\"}\"}"
-                : "{\"error_code\":40403}";
+                : path.startsWith("/schemas") ? "{\"error_code\":40403}" : "<h1>Not Found</h1>";
         try (exchange) {
             exchange.sendResponseHeaders(isKnown ? 200 : 404, 0);
             exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));

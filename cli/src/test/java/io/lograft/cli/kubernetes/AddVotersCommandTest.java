@@ -1,16 +1,15 @@
 package io.lograft.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,27 +34,26 @@ class AddVotersCommandTest {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {new LiveKeys(new TlsFiles(files.broker(1), content -> {})::content)}, null, null);
         List<String> shown = new CopyOnWriteArrayList<>();
-        HttpsServer server =
-                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", call -> {
-                    shown.add(call.getRequestHeaders().getFirst("Authorization"));
-                    Files.writeString(token, "second");
-                    call.sendResponseHeaders(shown.size() == 1 ? 503 : 200, 2);
-                    call.getResponseBody().write(new byte[] {'{', '}'});
-                    call.close();
-                });
-        server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.start();
-        try {
+        LoadBalancedServer server = LoadBalancedServer.startWithTls(new HttpsConfigurator(tls), call -> {
+            shown.add(call.getRequestHeaders().getFirst("Authorization"));
+            Files.writeString(token, "second");
+            call.sendResponseHeaders(shown.size() == 1 ? 503 : 200, 2);
+            call.getResponseBody().write(new byte[] {'{', '}'});
+            call.close();
+        });
+        try (server) {
             KubernetesApi api = KubernetesApi.of(
                     account,
                     Map.of(
                             "KUBERNETES_SERVICE_HOST",
                             "127.0.0.1",
                             "KUBERNETES_SERVICE_PORT",
-                            Integer.toString(server.getAddress().getPort())));
+                            Integer.toString(server.port())));
+            server.dropNext(".*");
             AddVotersCommand.awaitRollout(api, "shop", 0, new PrintStream(OutputStream.nullOutputStream()));
-        } finally {
-            server.stop(0);
+
+            server.redirect(".*/pods/.*", 302, server.url() + "/moved");
+            assertThatThrownBy(() -> api.isReady("shop-0")).hasMessageContaining("status 302");
         }
 
         assertThat(shown).containsExactly("Bearer first", "Bearer second");

@@ -7,16 +7,14 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
 import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HttpRegistryTest {
     private CertificateAuthorityDirectory issued;
     private Path files;
-    private HttpsServer server;
+    private LoadBalancedServer server;
     private String url;
 
     @BeforeEach
@@ -54,23 +52,21 @@ final class HttpRegistryTest {
         TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {new LiveKeys(own::content)}, new TrustManager[] {new LiveTrust(own::content)}, null);
-        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls) {
+        HttpsConfigurator wantingCertificates = new HttpsConfigurator(tls) {
             @Override
             public void configure(HttpsParameters parameters) {
                 SSLParameters wanting = tls.getDefaultSSLParameters();
                 wanting.setWantClientAuth(true);
                 parameters.setSSLParameters(wanting);
             }
-        });
-        server.createContext("/", HttpRegistryTest::answer);
-        server.start();
-        url = "https://127.0.0.1:" + server.getAddress().getPort();
+        };
+        server = LoadBalancedServer.startWithTls(wantingCertificates, HttpRegistryTest::answer);
+        url = server.url();
     }
 
     @AfterEach
     void stop() {
-        server.stop(0);
+        server.close();
     }
 
     @Test
@@ -91,6 +87,9 @@ final class HttpRegistryTest {
     void triesTheNextUrlAndPrintsNoPassword() throws IOException {
         String withPassword = url.replace("//", "//a:%62@");
         assertThat(registry(url + "," + withPassword + "/").fetch("/login")).isEqualTo("Basic YTpi");
+        server.dropNext(".*");
+        assertThat(registry(withPassword).fetch("/login")).isEqualTo("Basic YTpi");
+        server.redirect("GET /moved", 302, url + "/login");
         assertThatThrownBy(() -> registry(withPassword).fetch("/moved"))
                 .hasMessageContaining("at " + url + " cannot")
                 .hasMessageContaining("redirects are not followed");
@@ -142,8 +141,7 @@ final class HttpRegistryTest {
                             .getPeerPrincipal()
                             .getName()
                     : exchange.getRequestHeaders().getFirst("Authorization");
-            exchange.getResponseHeaders().add("Location", "/login");
-            int status = Map.of("/moved", 302, "/denied", 403).getOrDefault(path, 200);
+            int status = path.equals("/denied") ? 403 : 200;
             exchange.sendResponseHeaders(body == null ? 401 : status, 0);
             exchange.getResponseBody().write(String.valueOf(body).getBytes(StandardCharsets.UTF_8));
         }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.lograft.broker.remote.s3.S3Store;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -13,10 +12,9 @@ import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.TlsFiles;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +42,7 @@ final class S3OverHttpsTest {
     private final Properties before = (Properties) System.getProperties().clone();
     private Path root;
     private Path authority;
-    private HttpsServer server;
+    private LoadBalancedServer server;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
@@ -55,16 +53,13 @@ final class S3OverHttpsTest {
         TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {new LiveKeys(own::content)}, new TrustManager[] {new LiveTrust(own::content)}, null);
-        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.createContext("/", this::answer);
-        server.start();
+        server = LoadBalancedServer.startWithTls(new HttpsConfigurator(tls), this::answer);
     }
 
     @AfterEach
     void stop() {
         System.setProperties(before);
-        server.stop(0);
+        server.close();
     }
 
     @Test
@@ -90,10 +85,7 @@ final class S3OverHttpsTest {
         Path keys = Files.writeString(root.resolve("keys"), "ID:SECRET");
         return S3Store.open(
                 "s3://history",
-                new CloudStoreSettings(
-                        Optional.of("https://127.0.0.1:" + server.getAddress().getPort()),
-                        Optional.empty(),
-                        Optional.of("file:" + keys)));
+                new CloudStoreSettings(Optional.of(server.url()), Optional.empty(), Optional.of("file:" + keys)));
     }
 
     private Path trustStore() throws Exception {

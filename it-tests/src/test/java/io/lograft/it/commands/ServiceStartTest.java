@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandlers;
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.table.TableWorkers;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -68,6 +66,8 @@ class ServiceStartTest {
         operator.sees("table status", "jobs +running +1 ");
 
         aWrongTokenEndsAWorker();
+        aWrongKeyEndsAWorker();
+        aClassThatDoesNotLinkEndsAWorker();
     }
 
     /** Starts the broker with a hosts file in place of DNS. It lacks the names of a listener and of a client. */
@@ -86,25 +86,40 @@ class ServiceStartTest {
     }
 
     private void aWrongTokenEndsAWorker() throws Exception {
-        HttpServer catalog = HttpServer.create(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                0,
-                "/",
-                HttpHandlers.of(
-                        401,
-                        new Headers(),
-                        "{\"error\":{\"message\":\"wrong token\",\"type\":\"NotAuthorizedException\",\"code\":401}}"));
-        catalog.start();
-        try {
-            Process worker = workers.start(
-                    broker.bootstrap(),
-                    "--topic jobs --to " + root.resolve("other") + " --catalog http://127.0.0.1:"
-                            + catalog.getAddress().getPort());
-            assertThat(worker.waitFor(Operator.WAIT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
-            assertThat(workers.said()).containsPattern("error: UNAUTHENTICATED: jobs: .*wrong token");
-        } finally {
-            catalog.stop(0);
+        String refusal = "{\"error\":{\"message\":\"wrong token\",\"type\":\"NotAuthorizedException\",\"code\":401}}";
+        try (LoadBalancedServer catalog = LoadBalancedServer.start(HttpHandlers.of(401, new Headers(), refusal))) {
+            assertWorkerEnds(
+                    "--to " + root.resolve("other") + " --catalog " + catalog.url(),
+                    Map.of(),
+                    "UNAUTHENTICATED: jobs: .*wrong token");
         }
+    }
+
+    private void aWrongKeyEndsAWorker() throws Exception {
+        String refusal = "<Error><Code>InvalidAccessKeyId</Code></Error>";
+        try (LoadBalancedServer store = LoadBalancedServer.start(HttpHandlers.of(403, new Headers(), refusal))) {
+            assertWorkerEnds(
+                    "--to s3://lake/shop --s3-credentials environment --s3-endpoint " + store.url(),
+                    Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret"),
+                    "UNAUTHENTICATED: jobs: .*does not know the access key");
+        }
+    }
+
+    /** Only the thread of a table loads this class, which an empty file hides. */
+    private void aClassThatDoesNotLinkEndsAWorker() throws Exception {
+        Path classes = root.resolve("classes");
+        Files.createFile(
+                Files.createDirectories(classes.resolve("org/apache/iceberg")).resolve("TableMetadata.class"));
+        assertWorkerEnds(
+                "--to " + root.resolve("third"),
+                Map.of("JAVA_TOOL_OPTIONS", "-Xbootclasspath/a:" + classes),
+                "INTERNAL: jobs: java.lang.ClassFormatError");
+    }
+
+    private void assertWorkerEnds(String options, Map<String, String> variables, String error) throws Exception {
+        Process worker = workers.start(broker.bootstrap(), "--topic jobs " + options, variables);
+        assertThat(worker.waitFor(Operator.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(worker.exitValue()).isEqualTo(1);
+        assertThat(workers.said()).containsPattern("error: " + error);
     }
 }

@@ -3,8 +3,8 @@ package io.lograft.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandlers;
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
@@ -15,9 +15,9 @@ import io.lograft.it.fixtures.Shell;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
 import io.lograft.testing.FreePorts;
+import io.lograft.testing.LoadBalancedServer;
+import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -132,7 +132,7 @@ class ImageJavaTest {
     @Tag("long")
     void runsEachFeature() throws Exception {
         s3.start(directory);
-        HttpServer registry = registry();
+        LoadBalancedServer registry = LoadBalancedServer.start(ImageJavaTest::answerAsRegistry);
         try (SecureCluster source = new SecureCluster(Files.createDirectory(directory.resolve("source")), 1)) {
             source.brokers.runOn(java);
             source.brokers.configure(1, s3.settings("transaction.state.log.num.partitions=1"));
@@ -149,14 +149,14 @@ class ImageJavaTest {
             assertUploaded(source.operator);
             transactionsAndQueues(source.operator);
             Path settings = signInWithKafkasCommand(source);
-            mirror(source, settings, "http://127.0.0.1:" + registry.getAddress().getPort());
+            mirror(source, settings, registry.url());
             assertUploaded(new Operator(copy));
             decodeInCommandAndConsole();
             writeATable();
 
             assertThat(source.brokers.said(1) + copy.said(1)).doesNotContain("NoClassDefFoundError");
         } finally {
-            registry.stop(0);
+            registry.close();
         }
     }
 
@@ -194,14 +194,15 @@ class ImageJavaTest {
         }
     }
 
-    private static HttpServer registry() throws Exception {
-        HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private static void answerAsRegistry(HttpExchange exchange) throws IOException {
         for (int id = 1; id <= SCHEMAS.size(); id++) {
-            String answer = SCHEMAS.get(id - 1).replace("'", "\\\"");
-            registry.createContext("/schemas/ids/" + id, HttpHandlers.of(200, new Headers(), answer));
+            if (exchange.getRequestURI().getPath().startsWith("/schemas/ids/" + id)) {
+                HttpHandlers.of(200, new Headers(), SCHEMAS.get(id - 1).replace("'", "\\\""))
+                        .handle(exchange);
+                return;
+            }
         }
-        registry.start();
-        return registry;
+        HttpHandlers.of(404, new Headers(), "").handle(exchange);
     }
 
     private static void writeWithAToken(SecureCluster source) throws Exception {

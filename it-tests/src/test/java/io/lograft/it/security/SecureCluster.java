@@ -12,7 +12,6 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandlers;
-import com.sun.net.httpserver.HttpServer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.access.AccessEntry;
@@ -26,9 +25,8 @@ import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,11 +50,8 @@ public final class SecureCluster implements AutoCloseable {
     public final Operator operator;
 
     private final ECKey tokenKey = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
-    private final HttpServer issuer = HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            0,
-            "/keys",
-            HttpHandlers.of(200, new Headers(), new JWKSet(tokenKey).toString()));
+    private final LoadBalancedServer issuer =
+            LoadBalancedServer.start(HttpHandlers.of(200, new Headers(), new JWKSet(tokenKey).toString()));
     private Lograft admin;
 
     public SecureCluster(Path root) throws IOException, JOSEException {
@@ -72,7 +67,6 @@ public final class SecureCluster implements AutoCloseable {
     }
 
     public void start() throws IOException {
-        issuer.start();
         operator.runs("security init");
         brokers.start(
                 root,
@@ -82,8 +76,7 @@ public final class SecureCluster implements AutoCloseable {
                 "offsets.topic.replication.factor=" + brokers.ids().size(),
                 "share.coordinator.state.topic.num.partitions=1",
                 "logging.level=info,io.lograft=debug",
-                "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:"
-                        + issuer.getAddress().getPort() + "/keys",
+                "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:" + issuer.port() + "/keys",
                 "ssl.principal.mapping.rules=RULE:^CN=mapped-(.*)$/$1/U,DEFAULT",
                 "sasl.oauthbearer.expected.issuer=tests",
                 "sasl.oauthbearer.groups.claim.name=groups",
@@ -192,7 +185,7 @@ public final class SecureCluster implements AutoCloseable {
         try {
             Optional.ofNullable(admin).ifPresent(Lograft::close);
         } finally {
-            issuer.stop(0);
+            issuer.close();
             brokers.end();
         }
     }

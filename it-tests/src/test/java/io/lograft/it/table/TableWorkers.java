@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -19,12 +20,18 @@ public final class TableWorkers implements AfterEachCallback {
 
     /** Starts a worker, which is killed after the test. */
     public Process start(String bootstrap, String options) throws IOException {
+        return start(bootstrap, options, Map.of());
+    }
+
+    /** Starts a worker with more environment variables. It is killed after the test. */
+    public Process start(String bootstrap, String options, Map<String, String> variables) throws IOException {
         outputs.add(Files.createTempFile("worker", ".out"));
         ProcessBuilder builder = new ProcessBuilder(command(bootstrap, options))
                 .redirectErrorStream(true)
                 .redirectOutput(outputs.getLast().toFile());
         builder.environment().putAll(Shell.asBuilt().environment());
         builder.environment().put("XDG_CONFIG_HOME", outputs.getLast() + ".config");
+        builder.environment().putAll(variables);
         processes.add(builder.start());
         return processes.getLast();
     }

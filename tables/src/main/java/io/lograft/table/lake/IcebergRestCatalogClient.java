@@ -85,10 +85,10 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
             return;
         }
         RESTSessionCatalog connecting = new RESTSessionCatalog(
-                config -> HTTPClient.builder(config)
+                config -> RedirectRefusingClient.installIn(HTTPClient.builder(config)
                         .uri(config.get("uri"))
                         .withHeaders(RESTUtil.configHeaders(config))
-                        .build(),
+                        .build()),
                 (context, config) -> files.withTableConfig(config));
         try {
             connecting.initialize("lograft", properties);

@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.broker.remote.s3.AwsKeys;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -51,22 +49,24 @@ final class CloudCatalogStandIn implements AutoCloseable {
     final Map<String, byte[]> objects = new ConcurrentHashMap<>();
 
     private final InMemoryCatalog catalog = new InMemoryCatalog();
-    private final HttpServer server =
-            HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     private final AtomicInteger keyCount = new AtomicInteger();
+    final LoadBalancedServer balancer = LoadBalancedServer.start(this::route);
 
-    CloudCatalogStandIn() throws IOException {
+    CloudCatalogStandIn() {
         catalog.initialize("stand-in", Map.of("warehouse", "s3://lake"));
         catalog.createNamespace(TABLE.namespace());
-        server.createContext(
-                "/v1/", exchange -> serve(exchange, new SigV4Checker("glue", REGION, CATALOG_KEYS), this::ofCatalog));
-        server.createContext(
-                "/lake/", exchange -> serve(exchange, new SigV4Checker("s3", REGION, bucketKeys()), this::ofBucket));
-        server.start();
+    }
+
+    private void route(HttpExchange exchange) throws IOException {
+        if (exchange.getRequestURI().getPath().startsWith("/lake/")) {
+            serve(exchange, new SigV4Checker("s3", REGION, bucketKeys()), this::ofBucket);
+        } else {
+            serve(exchange, new SigV4Checker("glue", REGION, CATALOG_KEYS), this::ofCatalog);
+        }
     }
 
     String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return balancer.url();
     }
 
     void expireBucketKeys() {
@@ -174,7 +174,7 @@ final class CloudCatalogStandIn implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        server.stop(0);
+        balancer.close();
         catalog.close();
     }
 }

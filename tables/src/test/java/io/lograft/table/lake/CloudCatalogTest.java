@@ -3,21 +3,20 @@ package io.lograft.table.lake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.cli.table.IcebergExportParameters.StoreAccess;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.cli.table.IcebergTableKind;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.iceberg.UpdateProperties;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.io.StorageCredential;
 import org.junit.jupiter.api.AutoClose;
@@ -49,8 +48,6 @@ class CloudCatalogTest {
 
     @TempDir
     Path directory;
-
-    CloudCatalogTest() throws IOException {}
 
     private static CloudTableFileStore storeWith(Optional<String> endpoint, String source) {
         CloudStoreSettings settings = new CloudStoreSettings(endpoint, Optional.empty(), Optional.of(source))
@@ -96,6 +93,19 @@ class CloudCatalogTest {
             assertThat(cloud.objects.keySet())
                     .filteredOn(key -> key.endsWith(".parquet"))
                     .hasSize(2);
+        }
+    }
+
+    @Test
+    void aCommitWithoutAnAnswerFailsAndCanBeRepeated() throws IOException {
+        try (IcebergTableCatalog catalog = catalogWith(Optional.of(keysInFile("worker-secret")))) {
+            UpdateProperties change =
+                    catalog.load(TestLake.ORIGIN).iceberg().updateProperties().set("owner", "ann");
+            cloud.balancer.dropNext("POST .*");
+
+            assertThatThrownBy(change::commit).hasStackTraceContaining("failed to respond");
+            change.commit();
+            assertThat(catalog.load(TestLake.ORIGIN).iceberg().properties()).containsEntry("owner", "ann");
         }
     }
 
@@ -150,8 +160,7 @@ class CloudCatalogTest {
 
     @Test
     void aFileInAzureIsReadWithItsAccountsToken() throws IOException {
-        HttpServer azure = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        azure.createContext("/", exchange -> {
+        LoadBalancedServer azure = LoadBalancedServer.start(exchange -> {
             try (exchange) {
                 boolean hasToken =
                         String.valueOf(exchange.getRequestURI().getQuery()).contains("sig=right");
@@ -160,9 +169,8 @@ class CloudCatalogTest {
                 exchange.sendResponseHeaders(hasToken ? 404 : 403, -1);
             }
         });
-        azure.start();
-        try (CloudTableFileStore files =
-                storeWith(Optional.of("http://127.0.0.1:" + azure.getAddress().getPort() + "/acme"), "catalog")) {
+        try (azure;
+                CloudTableFileStore files = storeWith(Optional.of(azure.url() + "/acme"), "catalog")) {
             String table = "abfss://lake@acme.dfs.core.windows.net/orders";
             VendedKeys keys = new VendedKeys();
             keys.add(List.of(StorageCredential.create(
@@ -174,8 +182,6 @@ class CloudCatalogTest {
                             "sv=1&sig=right"))));
 
             assertThat(files.withKeysOf(keys).read(table + "/a")).isEmpty();
-        } finally {
-            azure.stop(0);
         }
     }
 

@@ -3,41 +3,51 @@ package io.lograft.table.lake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.cli.table.IcebergTableKind;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.exceptions.RESTException;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class IcebergRestCatalogClientTest {
     private final TestLake lake = new TestLake();
     private final AtomicInteger validToken = new AtomicInteger();
     private volatile boolean isSignInDown;
+    private volatile int rejection = 401;
+
+    @AutoClose
+    private final LoadBalancedServer server = LoadBalancedServer.start(this::answer);
+
+    private IcebergTableCatalog catalog() throws IOException {
+        lake.load();
+        return new IcebergRestCatalogClient(
+                lake,
+                new IcebergTableDestination(Optional.empty(), Optional.of(server.url()), "shop"),
+                "orders",
+                IcebergTableKind.APPEND,
+                Map.of("credential", "worker:secret"));
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {401, 403, 419})
-    @Tag("slow")
-    void aRejectedTokenLeadsToANewSignIn(int rejection) throws IOException {
-        lake.load();
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext("/", exchange -> answer(exchange, rejection));
-        server.start();
-        IcebergTableDestination destination = new IcebergTableDestination(
-                Optional.empty(),
-                Optional.of("http://127.0.0.1:" + server.getAddress().getPort()),
-                "shop");
-        try (IcebergTableCatalog catalog = new IcebergRestCatalogClient(
-                lake, destination, "orders", IcebergTableKind.APPEND, Map.of("credential", "worker:secret"))) {
+    void aRejectedTokenLeadsToANewSignIn(int status) throws IOException {
+        rejection = status;
+        try (IcebergTableCatalog catalog = catalog()) {
             catalog.load(TestLake.ORIGIN);
             validToken.incrementAndGet();
             assertThat(catalog.load(TestLake.ORIGIN).rowCount()).isZero();
@@ -47,14 +57,65 @@ class IcebergRestCatalogClientTest {
             assertThatThrownBy(() -> catalog.load(TestLake.ORIGIN)).isInstanceOf(RESTException.class);
             isSignInDown = false;
             assertThat(catalog.load(TestLake.ORIGIN).rowCount()).isZero();
-        } finally {
-            server.stop(0);
         }
     }
 
-    private void answer(HttpExchange exchange, int rejection) throws IOException {
+    @Test
+    void aLoadOutlastsAClosedConnection() throws IOException {
+        try (IcebergTableCatalog catalog = catalog()) {
+            catalog.load(TestLake.ORIGIN);
+            server.dropNext(".*");
+
+            assertThat(catalog.load(TestLake.ORIGIN).rowCount()).isZero();
+        }
+    }
+
+    /** The request for a token has the secret in its body, which a client sends again after the status 307. */
+    @ParameterizedTest
+    @CsvSource({"POST .*/tokens, 307", "GET .*/config, 301", "GET .*/orders, 302"})
+    void noRequestIsSentOnToAnotherHost(String requests, int status) throws IOException {
+        List<String> arrived = new CopyOnWriteArrayList<>();
+        try (LoadBalancedServer other = LoadBalancedServer.start(exchange -> {
+                    arrived.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                    send(exchange, 404, "{}");
+                });
+                IcebergTableCatalog catalog = catalog()) {
+            server.redirect(requests, status, other.url());
+
+            Throwable failure = catchThrowable(() -> catalog.load(TestLake.ORIGIN));
+
+            assertThat(arrived).isEmpty();
+            assertThat(failure).rootCause().hasMessageContaining("redirects to " + other.url() + " (status " + status);
+        }
+    }
+
+    /** A client that follows one of these repeats the commit as a GET, which the catalog answers with 200. */
+    @ParameterizedTest
+    @ValueSource(ints = {301, 302, 303})
+    void aRedirectedCommitFails(int status) throws IOException {
+        try (IcebergTableCatalog catalog = catalog()) {
+            IcebergTable table = catalog.load(TestLake.ORIGIN);
+            server.redirect("POST .*/orders", status, "/moved");
+
+            assertThatThrownBy(() -> TestLake.appendUpTo(table, 2)).hasStackTraceContaining("redirects to");
+        }
+    }
+
+    /** A load balancer's sign-in page may answer 404, which must not lead to a new table. */
+    @Test
+    void aRedirectOnTheSameHostIsNoMissingTable() throws IOException {
+        try (IcebergTableCatalog catalog = catalog()) {
+            server.redirect("GET /v1/.*/orders", 302, "/sign-in");
+
+            assertThatThrownBy(() -> catalog.load(TestLake.ORIGIN)).rootCause().hasMessageContaining("redirects to");
+        }
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
-        if (path.endsWith("/tokens")) {
+        if (path.startsWith("/sign-in")) {
+            send(exchange, 404, "{}");
+        } else if (path.endsWith("/tokens")) {
             send(
                     exchange,
                     isSignInDown ? 500 : 200,

@@ -23,6 +23,8 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.TokenGroups;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URL;
 import java.text.ParseException;
 import java.util.HashSet;
@@ -71,6 +73,21 @@ public final class JwtAuthenticator {
     /** Tells the library's checks that the token is an ID token. */
     private record OfIdToken(IdTokenCheck check) implements SecurityContext {}
 
+    /** Follows redirects only from TLS to TLS. Keys without TLS must come from this machine. */
+    private static final class KeyRetriever extends DefaultResourceRetriever {
+        KeyRetriever() {
+            super(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX);
+        }
+
+        @Override
+        protected HttpURLConnection openHTTPConnection(URL url) throws IOException {
+            HttpURLConnection connection = super.openHTTPConnection(url);
+            // The JDK follows no redirect to another scheme.
+            connection.setInstanceFollowRedirects(url.getProtocol().equals("https"));
+            return connection;
+        }
+    }
+
     private static final int FETCH_MS_MAX = 3_000;
     private static final int KEYS_BYTES_MAX = 1 << 20;
     private static final long OUTAGE_MS_MAX = 3_600_000;
@@ -85,8 +102,7 @@ public final class JwtAuthenticator {
         // Public keys only: with HS256 any client could sign by the published key.
         Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
         algorithms.addAll(JWSAlgorithm.Family.EC);
-        JWKSource<SecurityContext> published = JWKSourceBuilder.create(
-                        settings.keys(), new DefaultResourceRetriever(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX))
+        JWKSource<SecurityContext> published = JWKSourceBuilder.create(settings.keys(), new KeyRetriever())
                 .refreshAheadCache(false)
                 .outageTolerant(OUTAGE_MS_MAX)
                 .build();

@@ -20,8 +20,12 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.ErrorCode;
+import io.lograft.testing.LoadBalancedServer;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +66,42 @@ class JwtAuthenticatorTest {
     @Test
     void aGoodTokenNamesItsUser() throws Exception {
         assertThat(tokens.identify(signed(good()), "host").name()).isEqualTo("alice");
+    }
+
+    @Test
+    void theKeysAreFetchedAlthoughAConnectionCloses() throws Exception {
+        try (LoadBalancedServer issuer = issuer()) {
+            issuer.dropNext(".*");
+
+            assertThat(withKeysOf(issuer).identify(signed(good()), "host").name())
+                    .isEqualTo("alice");
+        }
+    }
+
+    /** Only this machine may serve keys without TLS, and a redirect could lead to any other. */
+    @Test
+    void aRedirectWithoutTlsIsNamedAndNotFollowed() throws Exception {
+        try (LoadBalancedServer issuer = issuer();
+                LoadBalancedServer other = issuer()) {
+            issuer.redirect(".*", 302, other.url());
+
+            assertThatThrownBy(() -> withKeysOf(issuer).identify(signed(good()), "host"))
+                    .hasMessageContaining("the keys of the token's issuer cannot be fetched")
+                    .hasMessageContaining("HTTP 302");
+        }
+    }
+
+    private LoadBalancedServer issuer() {
+        return LoadBalancedServer.start(HttpHandlers.of(200, new Headers(), new JWKSet(key).toString()));
+    }
+
+    private static JwtAuthenticator withKeysOf(LoadBalancedServer issuer) throws Exception {
+        return new JwtAuthenticator(new JwtAuthenticator.Settings(
+                URI.create(issuer.url() + "/keys").toURL(),
+                "issuer",
+                Set.of("lograft"),
+                new JwtAuthenticator.UserClaims("sub"),
+                Optional.empty()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.AddressText;
+import java.net.HttpURLConnection;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -69,6 +70,10 @@ final class MirrorSourceConnections implements AutoCloseable {
         try {
             AdminClientConfig config = new AdminClientConfig(properties.forClient());
             allowTokenSources(config);
+            // Kafka's client would send its request for a token, with any assertion, on to the host of a redirect. It
+            // has
+            // no setting against that. The broker's own HTTP clients do not depend on this default.
+            HttpURLConnection.setFollowRedirects(false);
             channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
         } catch (KafkaException | IllegalArgumentException | SecurityException | NoClassDefFoundError wrong) {
             throw properties.unusable(wrong);

@@ -3,12 +3,11 @@ package io.lograft.broker.kafka.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpExchange;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KafkaClientConfigParserTest {
     private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "");
     private static final String SASL = "bootstrap.servers=127.0.0.1:1~security.protocol=SASL_PLAINTEXT~";
+
+    private final List<String> logins = new CopyOnWriteArrayList<>();
 
     private static Map<String, String> parse(String lines) {
         return KafkaClientConfigParser.parse(SOURCE, lines.replace('~', '\n'));
@@ -126,28 +127,43 @@ final class KafkaClientConfigParserTest {
                         + "~sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=\"ann\" clientSecret=\"secret\";"
             })
     void aTokenIsFetchedFromTheUrlOfTheFile(String lines) throws IOException {
-        List<String> logins = new CopyOnWriteArrayList<>();
-        HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        issuer.createContext("/token", exchange -> {
-            try (exchange) {
-                logins.add(exchange.getRequestHeaders().getFirst("Authorization"));
-                String token = base64("{\"alg\":\"RS256\"}") + "."
-                        + base64("{\"sub\":\"ann\",\"iat\":1,\"exp\":99999999999}") + ".c2ln";
-                exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody()
-                        .write(("{\"access_token\":\"" + token + "\"}").getBytes(StandardCharsets.UTF_8));
-            }
-        });
-        issuer.start();
-        try {
-            open(SASL + "sasl.mechanism=OAUTHBEARER~" + lines + "~sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:"
-                            + issuer.getAddress().getPort() + "/token")
-                    .close();
-        } finally {
-            issuer.stop(0);
+        try (LoadBalancedServer issuer = LoadBalancedServer.start(this::issueToken)) {
+            issuer.dropNext(".*");
+            signInAt(issuer, lines);
         }
 
         assertThat(logins).containsOnly("Basic YW5uOnNlY3JldA==");
+    }
+
+    @Test
+    void aRequestForATokenIsNotSentOnToAnotherHost() {
+        try (LoadBalancedServer issuer = LoadBalancedServer.start(this::issueToken);
+                LoadBalancedServer other = LoadBalancedServer.start(this::issueToken)) {
+            issuer.redirect(".*", 307, other.url());
+
+            assertThatThrownBy(() -> signInAt(
+                            issuer,
+                            "sasl.oauthbearer.client.credentials.client.id=ann~sasl.oauthbearer.client.credentials.client.secret=secret"
+                                    + "~sasl.login.retry.backoff.ms=1~sasl.login.retry.backoff.max.ms=1"))
+                    .hasMessageContaining("response code 307");
+        }
+        assertThat(logins).isEmpty();
+    }
+
+    private void signInAt(LoadBalancedServer issuer, String lines) throws IOException {
+        open(SASL + "sasl.mechanism=OAUTHBEARER~" + lines + "~sasl.oauthbearer.token.endpoint.url=" + issuer.url()
+                        + "/token")
+                .close();
+    }
+
+    private void issueToken(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            logins.add(exchange.getRequestHeaders().getFirst("Authorization"));
+            String token = base64("{\"alg\":\"RS256\"}") + "."
+                    + base64("{\"sub\":\"ann\",\"iat\":1,\"exp\":99999999999}") + ".c2ln";
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(("{\"access_token\":\"" + token + "\"}").getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     @Test

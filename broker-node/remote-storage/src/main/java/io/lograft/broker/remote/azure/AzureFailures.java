@@ -70,6 +70,11 @@ final class AzureFailures {
             AzureBlobAction action,
             AzureCredential.Kind kind,
             Instant now) {
+        Optional<String> redirect = CloudFailureText.ofRedirect(
+                response.getStatusCode(), Optional.ofNullable(response.getHeaderValue(HttpHeaderName.LOCATION)));
+        if (redirect.isPresent()) {
+            return redirect.get() + "; check " + address.settingOfHost();
+        }
         String code = response.getHeaderValue(ERROR_CODE);
         String status = "HTTP status " + response.getStatusCode();
         String credential = "the " + kind.noun + " from " + address.source();

@@ -7,8 +7,11 @@ import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.apache.hc.core5.http.NoHttpResponseException;
 
 /** The parts of a failed call's message that are the same for every store behind HTTP. */
 public final class CloudFailureText {
@@ -18,6 +21,9 @@ public final class CloudFailureText {
 
     private static final int QUOTE_LENGTH_MAX = 500;
     private static final int CAUSES_MAX = 20;
+
+    /** The scheme, and the host with its port. The rest of a URL may have a password or a signature. */
+    private static final Pattern ORIGIN = Pattern.compile("(https?://)(?:[^/?#]*@)?([^/?#]+)");
 
     private CloudFailureText() {}
 
@@ -30,6 +36,8 @@ public final class CloudFailureText {
         String advice = "check " + settings;
         if (has(failure, SocketTimeoutException.class)) {
             return Optional.of("the store did not answer in time");
+        } else if (has(failure, NoHttpResponseException.class)) {
+            return Optional.of("the store, or a load balancer before it, closed the connection without an answer");
         } else if (has(failure, UnknownHostException.class)) {
             return Optional.of("the host is unknown; " + advice);
         } else if (has(failure, ConnectException.class) || has(failure, NoRouteToHostException.class)) {
@@ -41,6 +49,19 @@ public final class CloudFailureText {
             return Optional.of("TLS failed: " + innermost(failure) + "; " + advice);
         }
         return Optional.empty();
+    }
+
+    /**
+     * Explains a redirect, and returns empty for any other answer.
+     *
+     * @param location the answer's header {@code Location}
+     */
+    public static Optional<String> ofRedirect(int status, Optional<String> location) {
+        return location.filter(_ -> status / 100 == 3).map(url -> {
+            Matcher origin = ORIGIN.matcher(url);
+            String target = origin.lookingAt() ? origin.group(1) + origin.group(2) : "another path";
+            return "it redirects to " + target + " (status " + status + "), and redirects are not followed";
+        });
     }
 
     public static boolean has(Throwable failure, Class<? extends Throwable> kind) {

@@ -10,6 +10,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
 
 /** Turns a failed S3 call into a one-line message with the cause and the setting to check. */
 final class S3Failures {
@@ -54,12 +55,15 @@ final class S3Failures {
 
     private static String refused(AwsServiceException refusal, BucketAddress bucket, String permission) {
         AwsErrorDetails details = refusal.awsErrorDetails();
-        Optional<String> region = Optional.ofNullable(details.sdkHttpResponse())
-                .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"));
+        Optional<String> region = header(details, "x-amz-bucket-region");
         boolean isMisdirected = refusal.statusCode() <= 400;
         if (isMisdirected && region.isPresent() && !region.get().equals(bucket.region())) {
             return "the bucket is in " + region.get() + ", but "
                     + bucket.names().of("region") + " is " + bucket.region();
+        }
+        Optional<String> redirect = CloudFailureText.ofRedirect(refusal.statusCode(), header(details, "Location"));
+        if (redirect.isPresent()) {
+            return redirect.get() + "; check " + settingOfHost(bucket);
         }
         String source = bucket.names().of("credentials") + "=" + bucket.credentials();
         String response = details.errorCode() + ": " + Objects.requireNonNullElse(details.errorMessage(), "no details");
@@ -88,6 +92,10 @@ final class S3Failures {
         };
     }
 
+    private static Optional<String> header(AwsErrorDetails details, String name) {
+        return Optional.ofNullable(details.sdkHttpResponse()).flatMap(response -> response.firstMatchingHeader(name));
+    }
+
     private static String unanswered(RuntimeException failure, BucketAddress bucket) {
         if (CloudFailureText.has(failure, ApiCallTimeoutException.class)) {
             return CloudFailureText.TOO_LONG;
@@ -104,10 +112,13 @@ final class S3Failures {
     }
 
     static String ofSource(RuntimeException failure, String source) {
-        String reason = CloudFailureText.has(failure, IOException.class)
-                ? failure.getMessage() + " (" + CloudFailureText.innermost(failure) + ")"
-                : failure.getMessage();
-        return CloudFailureText.oneLine("no credentials from " + source + ": " + reason);
+        // If the service of a container or an instance refuses, only the cause has its status.
+        String detail = CloudFailureText.has(failure, IOException.class)
+                ? " (" + CloudFailureText.innermost(failure) + ")"
+                : CloudFailureText.find(failure.getCause(), SdkServiceException.class)
+                        .map(refusal -> " (HTTP status " + refusal.statusCode() + ")")
+                        .orElse("");
+        return CloudFailureText.oneLine("no credentials from " + source + ": " + failure.getMessage() + detail);
     }
 
     /** Hides the secret key and session token, because a store may quote the request in its response. */

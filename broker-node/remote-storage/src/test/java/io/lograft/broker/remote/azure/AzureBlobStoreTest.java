@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store sends, and what it makes of answers that Azurite never gives. */
 @Tag("slow")
@@ -217,24 +218,49 @@ final class AzureBlobStoreTest {
         "201, ''",
         "404, <html>not found</html>",
         "404, ''",
-        "301, ''",
+        "401, ''",
         "416, ''"
     })
     void anotherKindOfServerHasStoredNothingAndLostNothing(int status, String body) {
         AzureBlobStore store = open(AzureBlobStore.Use.TABLES);
-        other.answers(200, "");
-        List<ThrowingCallable> calls = List.of(
+
+        for (ThrowingCallable call : callsOf(store)) {
+            stub.answers(status, body);
+            assertUnavailable(call, "is not one of Azure Blob Storage; check remote.storage.endpoint");
+        }
+    }
+
+    private static List<ThrowingCallable> callsOf(AzureBlobStore store) {
+        return List.of(
                 () -> store.listNames("t/", "", Optional.empty()),
                 () -> store.put("a", HELLO),
                 () -> store.get("a"),
                 () -> store.get("a", 0, 1),
                 () -> store.delete(List.of("a")));
+    }
 
-        for (ThrowingCallable call : calls) {
-            stub.answers(status, body, "Location", other.address());
-            assertUnavailable(call, "is not one of Azure Blob Storage; check remote.storage.endpoint");
+    @ParameterizedTest
+    @ValueSource(ints = {301, 302, 307})
+    void aRedirectIsNamedWithoutItsQueryAndNotFollowed(int status) {
+        environment.remove("AZURE_STORAGE_KEY");
+        environment.put("AZURE_STORAGE_SAS_TOKEN", SAS);
+        stub.balancer.redirect(".*", status, other.address());
+        other.answers(200, "");
+
+        for (ThrowingCallable call : callsOf(open(AzureBlobStore.Use.TABLES))) {
+            assertUnavailable(call, "redirects to " + other.address() + " (status " + status + ")");
         }
         assertThat(other.requests).isEmpty();
+    }
+
+    @Test
+    void aClosedConnectionIsNamedAndFailsOneCall() {
+        AzureBlobStore store = store();
+        refuses(404, "BlobNotFound", "gone");
+        stub.balancer.dropNext(".*");
+
+        assertUnavailable(() -> store.get("a"), "closed the connection without an answer");
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("is missing");
     }
 
     @Test

@@ -2,11 +2,8 @@ package io.lograft.broker.remote.cloud;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Queue;
@@ -27,20 +24,11 @@ public final class StubServer implements AfterEachCallback {
 
     public final List<Seen> requests = new CopyOnWriteArrayList<>();
     private final Queue<Reaction> reactions = new ConcurrentLinkedQueue<>();
-    private final HttpServer server;
-
-    public StubServer() {
-        try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        server.createContext("/", exchange -> reactions.remove().to(exchange));
-        server.start();
-    }
+    public final LoadBalancedServer balancer =
+            LoadBalancedServer.start(exchange -> reactions.remove().to(exchange));
 
     public String address() {
-        return "http://localhost:" + server.getAddress().getPort();
+        return "http://localhost:" + balancer.port();
     }
 
     /** Queues an answer. The headers are names and values in turn. */
@@ -69,7 +57,7 @@ public final class StubServer implements AfterEachCallback {
     }
 
     public void stop() {
-        server.stop(0);
+        balancer.close();
     }
 
     @Override

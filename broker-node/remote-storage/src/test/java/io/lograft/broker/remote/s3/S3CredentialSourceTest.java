@@ -187,6 +187,24 @@ final class S3CredentialSourceTest {
                 .hasMessageContaining("no credentials from remote.storage.credentials=" + source);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"web-identity", "container", "instance"})
+    void aRedirectOfTheServiceIsNamedAndNotFollowed(String source) throws IOException {
+        if (source.equals("web-identity")) {
+            useWebIdentity();
+        } else {
+            open(source);
+        }
+        issuer.balancer.redirect(".*", 307, s3.address());
+        s3.answers(200, issued("elsewhere"));
+
+        assertThatThrownBy(() -> store.get("a"))
+                .hasMessageContaining("no credentials from remote.storage.credentials=" + source)
+                .message()
+                .containsPattern("\\b307\\b");
+        assertThat(s3.requests).isEmpty();
+    }
+
     private static String issued(String id) {
         return """
                 {"AccessKeyId": "%s", "SecretAccessKey": "secret", "Token": "session", "Expiration": "%s"}

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
@@ -217,7 +219,7 @@ final class S3StoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, <html>Welcome</html>", "200, Welcome", "200, ''", "404, <html>Not found</html>"})
+    @CsvSource({"200, <html>Welcome</html>", "200, Welcome", "200, ''", "401, ''", "404, <html>Not found</html>"})
     void anotherWebServerIsNeitherAnEmptyBucketNorAStore(int status, String page) {
         ObjectStore store = store();
         stub.answers(status, page);
@@ -225,6 +227,50 @@ final class S3StoreTest {
 
         assertThatThrownBy(() -> store.put("a", HELLO)).hasMessageEndingWith("check remote.storage.endpoint");
         assertThatThrownBy(() -> store.list("", "")).hasMessageEndingWith("check remote.storage.endpoint");
+    }
+
+    @Test
+    void aCookieOfALoadBalancerIsSentBack() throws ObjectStoreException {
+        ObjectStore store = store();
+        stub.answers(200, "x");
+        stub.answers(200, "x");
+
+        store.get("a");
+        store.get("a");
+
+        assertThat(stub.requests.getLast().headers().getFirst("Cookie")).isEqualTo("route=1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {301, 302, 307})
+    void aRedirectIsNamedAndNotFollowed(int status) {
+        ObjectStore store = store();
+        stub.balancer.redirect(".*", status, proxy.address());
+        proxy.answers(200, "");
+
+        for (ThrowingCallable call : List.<ThrowingCallable>of(
+                () -> store.put("a", HELLO),
+                () -> store.get("a"),
+                () -> store.get("a", 0, 1),
+                () -> store.list("", ""),
+                () -> store.delete(List.of("a")))) {
+            assertThatThrownBy(call)
+                    .hasMessageContaining("redirects to " + proxy.address() + " (status " + status + ")")
+                    .hasMessageEndingWith("check remote.storage.endpoint");
+        }
+        assertThat(proxy.requests).isEmpty();
+    }
+
+    @Test
+    void aClosedConnectionIsNamedAndFailsOneCall() throws ObjectStoreException {
+        ObjectStore store = store();
+        stub.answers(200, "x");
+        stub.answers(200, "y");
+        store.get("a");
+        stub.balancer.dropNext(".*");
+
+        assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("closed the connection without an answer");
+        assertThat(store.get("a")).asString().isEqualTo("y");
     }
 
     @Test
