@@ -4,6 +4,7 @@ import io.lograft.client.transport.ClientMetricsObserver;
 import io.lograft.model.ErrorCode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.Locale;
@@ -44,7 +45,7 @@ final class MicrometerClientObserver implements ClientMetricsObserver {
     }
 
     private FlowMeters registerTopic(String topic) {
-        Tags own = tags.and("topic", topic);
+        Iterable<Tag> own = tagsWith("topic", topic);
         return new FlowMeters(
                 registry.counter("lograft.producer.records", own),
                 registry.counter("lograft.producer.bytes", own),
@@ -67,7 +68,7 @@ final class MicrometerClientObserver implements ClientMetricsObserver {
     }
 
     private FlowMeters registerGroup(String group) {
-        Tags own = tags.and("group", group);
+        Iterable<Tag> own = tagsWith("group", group);
         registry.gauge("lograft.consumer.lag", own, cluster, of -> (double) of.lagRecords(group));
         return new FlowMeters(
                 registry.counter("lograft.consumer.records", own),
@@ -82,7 +83,7 @@ final class MicrometerClientObserver implements ClientMetricsObserver {
 
     @Override
     public void committed(String group, long latencyNs) {
-        registry.timer("lograft.consumer.commit", tags.and("group", group)).record(latencyNs, TimeUnit.NANOSECONDS);
+        registry.timer("lograft.consumer.commit", tagsWith("group", group)).record(latencyNs, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -101,6 +102,11 @@ final class MicrometerClientObserver implements ClientMetricsObserver {
     }
 
     private void count(String name, String... moreTags) {
-        registry.counter(name, tags.and(moreTags)).increment();
+        registry.counter(name, tagsWith(moreTags)).increment();
+    }
+
+    /** With the type {@code Tags}, the compiler would choose overloads of the registry that Micrometer 1.14 lacks. */
+    private Iterable<Tag> tagsWith(String... more) {
+        return tags.and(more);
     }
 }
