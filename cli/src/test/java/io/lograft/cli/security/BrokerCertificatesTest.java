@@ -88,7 +88,7 @@ class BrokerCertificatesTest {
         new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(partner);
         read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
-        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
+        clock.useVersion(Feature.ACCESS_CONTROL.version());
         assertThat(userOf(alice)).isEqualTo("alice");
         assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
         assertThat(authenticator.upgradeBlockedReason().orElseThrow())
@@ -99,14 +99,14 @@ class BrokerCertificatesTest {
         assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
         assertThat(chosen.upgradeBlockedReason()).isEmpty();
 
-        clock.raiseMetadataVersion(Feature.CERTIFICATE_SUBJECTS.version());
+        clock.useVersion(Feature.CERTIFICATE_SUBJECTS.version());
         assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
         assertThat(authenticator.upgradeBlockedReason()).isEmpty();
     }
 
     @Test
     void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
-        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
+        clock.useVersion(Feature.ACCESS_CONTROL.version());
         assertThat(authenticator.upgradeBlockedReason()).isEmpty();
     }
 
@@ -115,6 +115,7 @@ class BrokerCertificatesTest {
         SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
         SSLSession admin = sessionOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR));
         read(CertificateSubjectMapper.WHOLE_SUBJECT);
+        clock.forgetMetadata();
 
         assertThat(authenticator.identify(admin, "").name()).isEqualTo("admin");
         assertThatThrownBy(() -> authenticator.identify(alice, ""))
@@ -122,7 +123,7 @@ class BrokerCertificatesTest {
                         RequestFailedException.class,
                         refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
 
-        clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
+        clock.useVersion(Feature.ACCESS_CONTROL.version());
         assertThat(authenticator.identify(alice, "").name()).isEqualTo("alice");
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class AlterAccessHandlerTest {
     private static final AccessEntry BLOCK = new BlockedUser("bob");
 
-    private ClusterImage image = ClusterImage.empty();
+    private ClusterImage image = MetadataWorld.withBrokers(1).image();
 
     @Test
     void aCommandThatIsRepeatedChangesNothing() {

@@ -103,7 +103,7 @@ final class AlterTopicSettingsHandlerTest {
                 .isTrue();
         TopicImage topic = world.topic("orders").orElseThrow();
         assertThat(topic.minInsyncReplicas()).isEqualTo(3);
-        assertThat(configs()).doesNotContainKey("min.insync.replicas");
+        assertThat(configs()).containsEntry("min.insync.replicas", "3");
         assertThat(topic.partitions()).allMatch(partition -> partition.partitionEpoch() == 1);
         assertThat(world.propose(early).error())
                 .as("computed under the former minimum")
@@ -114,11 +114,13 @@ final class AlterTopicSettingsHandlerTest {
     }
 
     @Test
-    void loweringTheMinimumToTheIsrSizeClearsTheEligibleReplicas() {
+    void loweringTheMinimumToTheIsrSizeLetsTheLeaderConfirmIt() {
         world.propose(world.proposal(FIRST, 1));
         assertThat(world.partition(FIRST).eligible()).isEqualTo(ids(2, 3));
         alter("orders", Map.of("min.insync.replicas", "1"), List.of());
         assertThat(world.partition(FIRST).isr()).isEqualTo(ids(1));
+        assertThat(world.partition(FIRST).eligible()).isEqualTo(ids(2, 3));
+        world.confirmIsr(FIRST);
         assertThat(world.partition(FIRST).eligible()).isEmpty();
     }
 
@@ -137,7 +139,7 @@ final class AlterTopicSettingsHandlerTest {
         assertThat(alter("orders", Map.of("flush.mode", "os"), List.of()).isOk())
                 .isTrue();
         assertThat(world.topic("orders").orElseThrow().flushMode()).isEqualTo(FlushMode.OS);
-        assertThat(configs()).doesNotContainKey("flush.mode");
+        assertThat(configs()).containsEntry("flush.mode", "os");
         assertThat(world.topic("orders").orElseThrow().partitions()).isEqualTo(partitions);
     }
 

@@ -29,7 +29,6 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void brokerThatIsGoneIsForgottenAndMayComeBackAsANewOne() {
-        raise(Feature.FORGET_BROKER.version());
         BrokerRef former = world.ref(3);
         world.submit(new MetadataCommand.FenceBrokers(List.of(former)));
         assertThat(forget(3).isOk()).isTrue();
@@ -43,7 +42,6 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void liveBrokerAndOneWithReplicasStay() {
-        raise(Feature.FORGET_BROKER.version());
         MetadataCommandReply live = forget(3);
         assertThat(live.error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
         assertThat(live.message()).isEqualTo("broker 3 is live: stop it first");
@@ -61,6 +59,7 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void earlierVersionRefusesAndIsNeverGoneBackTo() {
+        world.useVersion(MetadataVersion.FIRST);
         world.submit(new MetadataCommand.FenceBrokers(List.of(world.ref(3))));
         assertThat(forget(3).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         raise(Feature.FORGET_BROKER.version());
@@ -71,7 +70,6 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void onlyALiveBrokerIsUndrained() {
-        raise(Feature.UNDRAIN.version());
         world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
         world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
         world.fence(3);

@@ -36,7 +36,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void topicsFollowTheClusterUnlessTheyHaveTheirOwnValues() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         world.topic("plain", 1, 3, Map.of());
         world.topic("own", 1, 3, Map.of(MINIMUM, "2", MODE, "commit"));
         world.topic("bounded", 1, 3, Map.of("flush.ms", "1000"));
@@ -56,6 +56,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aFilesQuorumWaitsForItsMetadataVersion() {
+        world.useVersion(MetadataVersion.FIRST);
         TopicDefaults file = new TopicDefaults(1, 3, 2, FlushMode.QUORUM);
         ConfiguredTopicDefaults configured = new ConfiguredTopicDefaults(file);
         assertThat(configured.resolve(world.image()).flushMode()).isEqualTo(FlushMode.COMMIT);
@@ -67,7 +68,6 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aNewClusterHasQuorumFromItsFirstTopicOn() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
         create("early", ConfiguredTopicDefaults.STANDARD.resolve(world.image()), Map.of(), false);
         announceFilesWithoutMode();
         world.topic("bounded", 1, 3, Map.of("flush.ms", "1000"));
@@ -87,7 +87,6 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aChangeBeforeAnyBrokerHasAnnouncedKeepsTheClustersOwnMode() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
         setForAll(Map.of(MINIMUM, "1"));
         world.topic("plain", 1, 3, Map.of());
 
@@ -98,6 +97,7 @@ final class DurabilityDefaultsTest {
     @ParameterizedTest
     @CsvSource({"1, false, COMMIT", "7, false, COMMIT", "8, false, COMMIT", "8, true, COMMIT", "9, false, QUORUM"})
     void theDefaultOfTheFoundingSurvivesUpgradesAndRestores(int founded, boolean isRaisedByFounder, FlushMode mode) {
+        world.useVersion(MetadataVersion.FIRST);
         world.submit(new MetadataCommand.RaiseMetadataVersion(founded, true));
         create("old", ConfiguredTopicDefaults.STANDARD.resolve(world.image()), Map.of(), false);
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST + 1, isRaisedByFounder));
@@ -115,6 +115,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void theClustersOwnModeIsShownAsTheDefault() {
+        world.useVersion(MetadataVersion.FIRST);
         assertThat(shownModes(List.of())).containsExactly("commit DEFAULT");
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
         assertThat(shownModes(List.of())).containsExactly("quorum DEFAULT");
@@ -132,7 +133,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aRemovedValueGivesWayToTheClustersAndNotToTheSenders() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         world.topic("own", 1, 3, Map.of(MINIMUM, "3", MODE, "os"));
 
         world.submit(new MetadataCommand.AlterTopic(
@@ -147,7 +148,6 @@ final class DurabilityDefaultsTest {
     void partitionsChangeAsForAChangeOfTheirTopic(String minimum, String mode) {
         MetadataWorld other = MetadataWorld.withBrokers(3);
         for (MetadataWorld each : List.of(world, other)) {
-            each.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
             each.topic("orders", 3, 3, Map.of());
             each.fence(3);
             each.fence(2);
@@ -167,7 +167,7 @@ final class DurabilityDefaultsTest {
     @ParameterizedTest
     @CsvSource({"1, 2, 3", "1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"})
     void anUpgradeChangesNoTopicWhateverTheFilesSay(int first, int second, int third) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION - 1));
+        world.useVersion(VERSION - 1);
         List<TopicDefaults> files = List.of(
                 new TopicDefaults(1, 3, 1, FlushMode.COMMIT),
                 new TopicDefaults(1, 3, 2, FlushMode.OS),
@@ -196,7 +196,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aChangeBeforeAllBrokersHaveAnnouncedSparesTopicsThatDiffered() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION - 1));
+        world.useVersion(VERSION - 1);
         world.topic("plain", 1, 3, Map.of());
         world.topic("fast", 1, 3, Map.of(MODE, "os"));
         world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
@@ -209,7 +209,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aNewValueInTheFilesAppliesWhenEveryBrokerHasIt() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         world.topic("plain", 1, 3, Map.of());
         create("__consumer_offsets", TopicDefaults.STANDARD, Map.of(), true);
 
@@ -230,7 +230,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aControllerOnlyNodeHasNoSay() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         world.topic("plain", 1, 2, Map.of());
         alter(world, SettingsOwner.broker(new BrokerId(3)), Map.of("process.roles", "controller"));
 
@@ -242,7 +242,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aRestoredTopicIsAsDurableAsItWas() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         setForAll(Map.of(MODE, "os"));
@@ -256,7 +256,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void oneBrokerCannotHaveItsOwnValue() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         assertThat(alter(world, SettingsOwner.broker(new BrokerId(1)), Map.of(MINIMUM, "1"))
                         .message())
                 .isEqualTo("min.insync.replicas can only be changed for all brokers");
@@ -267,7 +267,7 @@ final class DurabilityDefaultsTest {
 
     @Test
     void aFileThatDiffersIsReportedUntilTheValueIsSetAtRunTime() {
-        upgradeWithUsualFiles();
+        announceFilesWithCommit();
         announce(2, 3, "commit");
 
         assertThat(DurabilityDefaults.ignoredFileValues(world.image(), new BrokerId(1)))
@@ -282,8 +282,7 @@ final class DurabilityDefaultsTest {
                 .isEmpty();
     }
 
-    private void upgradeWithUsualFiles() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
+    private void announceFilesWithCommit() {
         List.of(1, 2, 3).forEach(id -> announce(id, 2, "commit"));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.TopicImage;
@@ -51,7 +50,7 @@ final class DynamicSettingsTest {
                 .isEqualTo(Map.of(ReplicationSettingTable.LEADER_RATE.key(), "1000000"));
         assertThat(world.image().settings(GROUP)).isEqualTo(Map.of("consumer.session.timeout.ms", "6000"));
 
-        assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(set(BROKER_2, "consumer.session.timeout.ms", "6000").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(GROUP, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(GROUP, "consumer.session.timeout.ms", "soon").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "long").error())
@@ -63,7 +62,6 @@ final class DynamicSettingsTest {
 
     @Test
     void aDefaultForOneBrokerOverridesThatForAll() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.EXTENDED_SETTINGS.version()));
         set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "1000");
         assertThat(set(BROKER_2, "log.retention.ms", "2000").isOk()).isTrue();
         PartitionId orders = world.topic("orders", 1, 1, Map.of());
@@ -75,9 +73,15 @@ final class DynamicSettingsTest {
     }
 
     @Test
-    void aControllerOnlyNodeGetsNoReplicas() {
+    void rolesAndOneBrokersTopicDefaultsWaitForTheirMetadataVersion() {
+        world.useVersion(Feature.EXTENDED_SETTINGS.version() - 1);
+
         assertThat(set(BROKER_2, "process.roles", "controller").message()).contains("lograft metadata upgrade");
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.EXTENDED_SETTINGS.version()));
+        assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+    }
+
+    @Test
+    void aControllerOnlyNodeGetsNoReplicas() {
         assertThat(set(BROKER_2, "process.roles", "controller").isOk()).isTrue();
         PartitionId orders = world.topic("orders", 4, 0, Map.of());
         TopicImage topic = world.image().topic(orders.topic()).orElseThrow();
@@ -93,7 +97,6 @@ final class DynamicSettingsTest {
 
     @Test
     void aBrokersSettingsGoWithIt() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         set(BROKER_2, ReplicationSettingTable.LEADER_RATE.key(), "1000000");
         world.fence(2);
         assertThat(world.submit(new MetadataCommand.ForgetBroker(world.ref(2))).isOk())

@@ -28,7 +28,6 @@ final class KafkaAddressesTest {
 
     @Test
     void addressesAreKeptWhileTheProcessLives() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.KAFKA_ADDRESSES.version()));
         BrokerRef broker = world.ref(2);
         assertThat(announce(broker).isOk()).isTrue();
         assertThat(known()).isEqualTo(ADDRESSES);
@@ -43,6 +42,7 @@ final class KafkaAddressesTest {
 
     @Test
     void votersThatDoNotKnowTheCommandNeverGetIt() {
+        world.useVersion(Feature.KAFKA_ADDRESSES.version() - 1);
         assertThat(announce(world.ref(2)).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(known()).isEmpty();
     }

@@ -25,15 +25,17 @@ final class LeaderAndIsrSelectorTest {
     void theFirstMemberInAssignmentTakesOver() {
         assertThat(partition().leader()).isEqualTo(1);
         world.fence(1);
-        assertState(2, ids(2, 3), ids());
+        assertState(2, ids(2, 3), ids(1));
         assertThat(partition().leaderEpoch()).isEqualTo(1);
         assertThat(partition().partitionEpoch()).isEqualTo(1);
+        world.confirmIsr(id);
+        assertState(2, ids(2, 3), ids());
     }
 
     @Test
     void aFollowerThatIsFencedLeavesTheLeaderInItsEpoch() {
         world.fence(3);
-        assertState(1, ids(1, 2), ids());
+        assertState(1, ids(1, 2), ids(3));
         assertThat(partition().leaderEpoch()).isZero();
         assertThat(partition().partitionEpoch()).isEqualTo(1);
     }
@@ -41,6 +43,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aReplicaThatLeavesAnIsrAtTheMinimumIsEligible() {
         world.fence(1);
+        world.confirmIsr(id);
         world.fence(2);
         assertState(3, ids(3), ids(2));
     }
@@ -54,6 +57,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void theLastMemberStaysWithoutLeader() {
         world.fence(1);
+        world.confirmIsr(id);
         world.fence(2);
         world.fence(3);
         assertState(-1, ids(3), ids(2));
@@ -70,6 +74,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void anEligibleReplicaLeadsAloneAndTheOthersStayEligible() {
         world.fence(1);
+        world.confirmIsr(id);
         world.fence(2);
         world.fence(3);
         world.start(2);
@@ -80,10 +85,21 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aReplicaOutsideBothSetsNeverLeads() {
         world.fence(1);
+        world.confirmIsr(id);
         world.fence(2);
         world.fence(3);
         world.start(1);
         assertState(-1, ids(3), ids(2));
+    }
+
+    @Test
+    void aReplicaThatLeftFirstLeadsIfNoLeaderHasConfirmedAnIsrWithoutIt() {
+        world.fence(1);
+        world.fence(2);
+        world.fence(3);
+        world.start(1);
+        assertState(1, ids(1), ids(2, 3));
+        assertThat(partition().isUnclean()).isFalse();
     }
 
     @Test
@@ -119,7 +135,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void drainingMovesLeadershipAndLeavesTheInSyncSet() {
         world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
-        assertState(2, ids(2, 3), ids());
+        assertState(2, ids(2, 3), ids(1));
         world.fence(1);
         assertThat(world.image().broker(ids(1).get(0)).orElseThrow().isCleanlyStopped())
                 .isTrue();
@@ -139,7 +155,7 @@ final class LeaderAndIsrSelectorTest {
         world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
         world.start(2);
         assertThat(world.propose(world.proposal(id, 1, 2)).isOk()).isTrue();
-        assertState(2, ids(2), ids(1, 3));
+        assertState(2, ids(2), ids(1));
         assertThat(partition().leaderEpoch()).isEqualTo(1);
     }
 
@@ -164,6 +180,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aReplicaThatNoSetCountsOnMovesToADirectoryThatIsThereAndCanJoin() {
         world.fence(3);
+        world.confirmIsr(id);
         world.submit(MetadataWorld.registration(3, "", MetadataWorld.directory(99), true));
         world.submit(new MetadataCommand.UnfenceBroker(world.ref(3), List.of()));
         assertThat(partition().replicas().get(2).directory()).isEqualTo(MetadataWorld.directory(99));
@@ -174,6 +191,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aLostReplicaLeavesBothSetsInTheSameCommand() {
         world.fence(1);
+        world.confirmIsr(id);
         world.fence(2);
         world.start(2, lost(id, Cause.DISK, 0, 10));
         assertState(3, ids(3), ids());
@@ -265,14 +283,15 @@ final class LeaderAndIsrSelectorTest {
         assertThat(world.partition(os).hasLeader()).isFalse();
     }
 
+    /** A log still has the mode {@code os} for a moment after its topic has got another one. */
     @Test
-    void aTopicThatFlushesHasNoTailToLose() {
-        PartitionId single = world.topic("single", 1, 1, Map.of());
+    void aLostTailMakesTheEpochUncleanThoughTheTopicFlushes() {
+        PartitionId single = world.topic("single", 1, 1, Map.of("flush.mode", "commit"));
         int broker = world.partition(single).leader();
         world.fence(broker);
         world.start(broker, lost(single, Cause.UNFLUSHED_TAIL, 0, 5));
-        assertThat(world.partition(single).hasLeader()).isFalse();
-        assertThat(world.partition(single).reports().get(0).cause()).isEqualTo(Cause.DISK);
+        assertThat(world.partition(single).leader()).isEqualTo(broker);
+        assertThat(world.partition(single).isUnclean()).isTrue();
     }
 
     @Test

@@ -26,6 +26,8 @@ final class LeadershipTransferHandlerTest {
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(partition().leaderEpoch()).isEqualTo(1);
         assertThat(partition().isr()).isEqualTo(ids(2, 3));
+        assertThat(partition().eligible()).isEqualTo(ids(1));
+        world.confirmIsr(id);
         assertThat(partition().eligible()).isEmpty();
         assertThat(partition().isUnclean()).isFalse();
     }

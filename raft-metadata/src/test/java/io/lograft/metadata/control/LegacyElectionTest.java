@@ -30,7 +30,9 @@ class LegacyElectionTest {
         CRC32 checksum = new CRC32();
         for (int run = 0; run < RUNS; run++) {
             Random random = new Random(run);
-            MetadataWorld world = MetadataWorld.withBrokers(3);
+            MetadataWorld world = new MetadataWorld();
+            world.submit(new MetadataCommand.FormCluster("test-cluster", 1));
+            List.of(1, 2, 3).forEach(world::start);
             world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : metadataVersion));
             ClusterImage image = world.image();
             for (int step = 0; step < STEPS; step++) {

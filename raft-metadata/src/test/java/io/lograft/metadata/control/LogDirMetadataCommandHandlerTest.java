@@ -38,6 +38,13 @@ final class LogDirMetadataCommandHandlerTest {
         throw new AssertionError("broker 1 leads nothing");
     }
 
+    /** Leaves out the directories that are no longer configured, which the metadata also remembers. */
+    private List<BrokerDirectories.Offline> offline() {
+        return directories().offline().stream()
+                .filter(directory -> !directory.isRemoved())
+                .toList();
+    }
+
     private BrokerRef start(boolean isComplete, DirectoryId... directories) {
         register(isComplete, directories);
         return letIn();
@@ -147,7 +154,7 @@ final class LogDirMetadataCommandHandlerTest {
         assertThat(directories().lastUnfencedEpoch(A, world.ref(1).epoch())).isEqualTo(lastEpoch);
         letIn();
         assertThat(world.partition(id).leader()).isEqualTo(1);
-        assertThat(directories().offline()).isEmpty();
+        assertThat(offline()).isEmpty();
     }
 
     @Test
@@ -157,7 +164,8 @@ final class LogDirMetadataCommandHandlerTest {
         register(true, B);
         letIn(new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
         assertThat(directory(id)).isEqualTo(B);
-        assertThat(directories().offline()).isEmpty();
+        assertThat(offline()).isEmpty();
+        assertThat(directories().offline()).anyMatch(removed -> removed.id().equals(A));
     }
 
     @Test
@@ -167,9 +175,9 @@ final class LogDirMetadataCommandHandlerTest {
         long lastEpoch = world.ref(1).epoch();
         start(false, B);
         assertThat(directory(id)).isEqualTo(A);
-        assertThat(directories().offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
+        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
         start(false, B);
-        assertThat(directories().offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
+        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
     }
 
     @Test

@@ -64,12 +64,12 @@ final class MetadataCommandDispatcherTest {
     }
 
     @Test
-    void minInsyncReplicasAndFlushModeAreStoredAsFieldsOfTheTopic() {
+    void minInsyncReplicasAndFlushModeAreStoredAsFieldsAndAsOwnSettingsOfTheTopic() {
         world.submit(create("orders", 1, 3, Map.of("min.insync.replicas", "3", "flush.mode", "os")));
         TopicImage topic = world.topic("orders").orElseThrow();
         assertThat(topic.minInsyncReplicas()).isEqualTo(3);
         assertThat(topic.flushMode()).isEqualTo(FlushMode.OS);
-        assertThat(topic.configs()).isEmpty();
+        assertThat(topic.configs()).isEqualTo(Map.of("min.insync.replicas", "3", "flush.mode", "os"));
     }
 
     @Test

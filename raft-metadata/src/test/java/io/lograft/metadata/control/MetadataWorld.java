@@ -8,6 +8,7 @@ import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -29,14 +30,28 @@ public final class MetadataWorld {
     private ClusterImage image = ClusterImage.empty();
     private long topicsMade;
 
-    /** A formed cluster whose brokers 1 to the number given are unfenced. */
+    /** A new cluster whose brokers 1 to the number given are unfenced. */
     public static MetadataWorld withBrokers(int brokerCount) {
-        MetadataWorld world = new MetadataWorld();
-        world.submit(new MetadataCommand.FormCluster("test-cluster", 1));
+        MetadataWorld world = foundedAt(MetadataVersion.LATEST);
         for (int id = 1; id <= brokerCount; id++) {
             world.start(id);
         }
         return world;
+    }
+
+    /** As in a cluster of users, the founder raises the version. Only that turns on the defaults of new clusters. */
+    private static MetadataWorld foundedAt(int version) {
+        MetadataWorld world = new MetadataWorld();
+        world.submit(new MetadataCommand.FormCluster("test-cluster", MetadataVersion.FIRST));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(version, true));
+        return world;
+    }
+
+    /** Makes it a cluster that was founded at this metadata version. Only for a test of that version, or of an upgrade. */
+    public void useVersion(int version) {
+        List<MetadataRecord> records = foundedAt(version).image.toRecords();
+        history.add(records);
+        image = image.apply(image.index() + 1, records);
     }
 
     public ClusterImage image() {
@@ -100,8 +115,9 @@ public final class MetadataWorld {
     /** Makes a topic with as many replicas as there are live brokers, but for those given. */
     public PartitionId topic(String name, int partitions, int replicas, Map<String, String> configs) {
         TopicId id = new TopicId(42, ++topicsMade);
+        TopicDefaults defaults = ConfiguredTopicDefaults.STANDARD.resolve(image);
         MetadataCommandReply reply = submit(new MetadataCommand.CreateTopic(
-                id, name, partitions, replicas, new TreeMap<>(configs), TopicDefaults.STANDARD, 0, false, false));
+                id, name, partitions, replicas, new TreeMap<>(configs), defaults, 0, false, false));
         if (!reply.isOk()) {
             throw new AssertionError(reply.toString());
         }
@@ -120,6 +136,15 @@ public final class MetadataWorld {
             refs.add(ref(member));
         }
         return new IsrProposal(id, ref(partition.leader()), partition.leaderEpoch(), partition.partitionEpoch(), refs);
+    }
+
+    /** The leader proposes the present ISR. Replicas that have left it stay eligible until then. */
+    public void confirmIsr(PartitionId id) {
+        int[] members = partition(id).isr().stream().mapToInt(BrokerId::value).toArray();
+        MetadataCommandReply reply = propose(proposal(id, members));
+        if (!reply.isOk()) {
+            throw new AssertionError(reply.toString());
+        }
     }
 
     /** Submits one proposal and tells its own reply. */

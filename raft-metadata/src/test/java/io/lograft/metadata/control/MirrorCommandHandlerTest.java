@@ -48,7 +48,8 @@ class MirrorCommandHandlerTest {
     @BeforeEach
     void formCluster() {
         BrokerId id = new BrokerId(1);
-        accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.LATEST));
+        accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.FIRST));
+        accept(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
         accept(new MetadataCommand.RegisterBroker(
                 id,
                 new UUID(1, 1),

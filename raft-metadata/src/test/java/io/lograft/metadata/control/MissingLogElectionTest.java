@@ -8,7 +8,6 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -29,7 +28,6 @@ class MissingLogElectionTest {
 
     @BeforeEach
     void createTopic() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         id = world.topic("orders", 1, 3, Map.of());
     }
 

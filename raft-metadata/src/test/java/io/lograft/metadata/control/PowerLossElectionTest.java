@@ -4,10 +4,10 @@ import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.EpochGap;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
@@ -58,7 +58,6 @@ class PowerLossElectionTest {
     @MethodSource("outages")
     @Tag("slow")
     void withQuorumTheSlowDiskNeverLeadsWhicheverDiskIsLost(List<Integer> order, int slow, int fencedCount) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         for (int wiped = NOBODY; wiped <= 3; wiped++) {
             createTopic("topic" + wiped, FlushMode.QUORUM);
             fenceInTurns(fencedCount);
@@ -171,6 +170,7 @@ class PowerLossElectionTest {
 
     @Test
     void quorumNeedsItsMetadataVersion() {
+        world.useVersion(Feature.QUORUM_FLUSH.version() - 1);
         world.topic("orders", 1, 3, Map.of());
 
         assertThat(world.submit(alter("quorum")).message()).contains("needs metadata version 8");
@@ -182,7 +182,6 @@ class PowerLossElectionTest {
     }
 
     private void begin(FlushMode mode) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         createTopic("orders", mode);
     }
 

@@ -38,8 +38,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Draws metadata commands, good and bad, for an image. {@link LegacyElectionTest} relies on the draws for the versions up
- * to 9, so a new kind of command must be drawn only at the version that has it.
+ * Draws metadata commands, good and bad, for an image. {@link LegacyElectionTest} and {@link ReleasedDecisionsTest} rely
+ * on the draws for the released versions, so a new kind of command must be drawn only at the version that has it.
  */
 final class RandomCommands {
     private static final int BROKERS = 5;

@@ -39,11 +39,11 @@ final class RandomCommandsTest {
         return TestSeeds.of(10).stream();
     }
 
-    /** Half of the runs begin at the latest version, which the others reach late or never. */
+    /** Of four runs, three have a new cluster. The fourth tests the upgrades of the oldest one, by random steps. */
     private static MetadataWorld world(long seed) {
         MetadataWorld world = MetadataWorld.withBrokers(3);
-        if (seed % 2 == 0) {
-            world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        if (seed % 4 == 3) {
+            world.useVersion(MetadataVersion.FIRST);
         }
         return world;
     }

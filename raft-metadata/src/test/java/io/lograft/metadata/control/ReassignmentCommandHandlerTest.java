@@ -3,7 +3,6 @@ package io.lograft.metadata.control;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
@@ -220,6 +219,7 @@ final class ReassignmentCommandHandlerTest {
         reassign(4, 5, 1);
         propose(1, 2, 3, 4);
         world.fence(2, 3);
+        world.confirmIsr(id);
         assertThat(partition().isr()).isEqualTo(ids(1, 4));
         MetadataCommandReply refused = reassign();
         assertThat(refused.error()).isEqualTo(ErrorCode.UNSAFE_CHANGE);
@@ -242,6 +242,7 @@ final class ReassignmentCommandHandlerTest {
         reassign(4, 5, 1);
         propose(1, 2, 3, 4);
         world.fence(2, 3);
+        world.confirmIsr(id);
         world.fence(4);
         assertThat(partition().isr()).isEqualTo(ids(1));
         assertThat(partition().eligible()).isEqualTo(ids(4));
@@ -251,7 +252,6 @@ final class ReassignmentCommandHandlerTest {
 
     @Test
     void aRunningMoveFollowsKafkasThrottle() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.REASSIGNMENT_RETHROTTLE.version()));
         topicOfThree();
         reassign(4, 2, 3);
         String key = "leader.replication.throttled.rate";

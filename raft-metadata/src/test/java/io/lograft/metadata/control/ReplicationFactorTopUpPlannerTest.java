@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.model.PartitionId;
@@ -15,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class ReplicationFactorTopUpPlannerTest {
     private final MetadataWorld world = MetadataWorld.withBrokers(3);
 
-    private PartitionId madeWithoutBroker3(int version, int replicas) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(version));
+    private PartitionId madeWithoutBroker3(int replicas) {
         world.fence(3);
         PartitionId partition = world.topic("orders", 1, replicas, Map.of());
         assertThat(ReplicationFactorTopUpPlanner.isDue(world.image())).isFalse();
@@ -26,7 +24,7 @@ class ReplicationFactorTopUpPlannerTest {
 
     @Test
     void comeOnceTheBrokerIsBackUnlessAnOperatorCancelsThat() {
-        PartitionId partition = madeWithoutBroker3(MetadataVersion.LATEST, 0);
+        PartitionId partition = madeWithoutBroker3(0);
 
         world.submit(new MetadataCommand.AddMissingReplicas());
         assertThat(world.partition(partition).reassignment().orElseThrow().added())
@@ -39,13 +37,14 @@ class ReplicationFactorTopUpPlannerTest {
 
     @Test
     void aNumberThatWasAskedForStays() {
-        madeWithoutBroker3(MetadataVersion.LATEST, 2);
+        madeWithoutBroker3(2);
         assertThat(ReplicationFactorTopUpPlanner.isDue(world.image())).isFalse();
     }
 
     @Test
     void votersOfEarlierBuildsWouldDecideOtherwise() {
-        madeWithoutBroker3(Feature.TOPIC_GROWTH.version() - 1, 0);
+        world.useVersion(Feature.TOPIC_GROWTH.version() - 1);
+        madeWithoutBroker3(0);
         assertThat(world.topic("orders").orElseThrow().growth()).isEqualTo(TopicGrowth.NONE);
     }
 }

@@ -7,7 +7,6 @@ import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
@@ -33,7 +32,6 @@ class RestartElectionTest {
 
     @BeforeEach
     void createTopic() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         id = world.topic("orders", 1, 3, Map.of());
     }
 

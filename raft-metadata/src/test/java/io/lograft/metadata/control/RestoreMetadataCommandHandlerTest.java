@@ -26,12 +26,12 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void noReplicaHasItsFormerDirectorySoABrokerThatMissedTheDeletionDropsItsLog() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         assertThat(world.partition(id).replicas())
                 .allMatch(replica -> replica.directory().isAssigned());
 
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        finishLastUpload(id);
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
 
         assertThat(world.partition(id).replicas())
@@ -40,9 +40,10 @@ final class RestoreMetadataCommandHandlerTest {
         assertThat(world.partition(id).hasLeader()).isTrue();
     }
 
+    /** Only a restore that loses records has this time, as one of a topic that was deleted without a last upload. */
     @Test
     void theTopicKeepsTheTimeOfItsRestoreWhenItsSettingsChange() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
+        world.useVersion(Feature.SEALED_TOPICS.version() - 1);
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
@@ -80,7 +81,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void anExchangeKeepsBothTopicsAndRaisesTheirIncarnations() {
-        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        PartitionId deleted = deleteOrders();
         PartitionId newcomer = world.topic("orders", 2, 3, Map.of());
 
         assertThat(exchange(deleted).isOk()).isTrue();
@@ -99,7 +100,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void anExchangeEndsTheSequencesOfTheRestoredTopic() {
-        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        PartitionId deleted = deleteOrders();
         world.topic("orders", 1, 3, Map.of());
 
         exchange(deleted);
@@ -110,7 +111,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void aRestoreEndsTheSequencesIfAnotherTopicHasHadTheNameAndIsGone() {
-        PartitionId deleted = deleteOrders(MetadataVersion.LATEST);
+        PartitionId deleted = deleteOrders();
         world.topic("orders", 1, 3, Map.of());
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         world.submit(new MetadataCommand.AdvanceDeletedTopic(
@@ -127,7 +128,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void aRestoreUnderAFreeNameKeepsTheSequences() {
-        exchange(deleteOrders(MetadataVersion.LATEST));
+        exchange(deleteOrders());
 
         assertThat(world.image().topic("orders").orElseThrow().growth().renamedEpochs())
                 .isEmpty();
@@ -135,8 +136,9 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void aTopicThatWasRestoredBeforeThereWereIncarnationsKeepsItsName() {
-        PartitionId older = deleteOrders(Feature.RESTORE_EPOCHS.version());
-        PartitionId newer = deleteOrders(Feature.RESTORE_EPOCHS.version());
+        world.useVersion(Feature.RESTORE_EPOCHS.version());
+        PartitionId older = deleteOrders();
+        PartitionId newer = deleteOrders();
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0)));
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
 
@@ -145,8 +147,8 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void aTopicThatWasRestoredItselfKeepsItsName() {
-        PartitionId older = deleteOrders(MetadataVersion.LATEST);
-        PartitionId newer = deleteOrders(MetadataVersion.LATEST);
+        PartitionId older = deleteOrders();
+        PartitionId newer = deleteOrders();
         exchange(newer);
 
         assertThat(exchange(older).message()).contains("it was restored itself", "--as NEW");
@@ -155,7 +157,8 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void exchangesAndIncarnationsWaitForTheirMetadataVersion() {
-        PartitionId deleted = deleteOrders(Feature.TOPIC_INCARNATIONS.version() - 1);
+        world.useVersion(Feature.TOPIC_INCARNATIONS.version() - 1);
+        PartitionId deleted = deleteOrders();
 
         assertThat(exchangeCommand(deleted).neededVersion()).isEqualTo(Feature.TOPIC_INCARNATIONS.version());
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0)));
@@ -164,14 +167,21 @@ final class RestoreMetadataCommandHandlerTest {
 
     /** Restores a topic that was deleted without a last upload, and then raises the metadata version. */
     private PartitionId restoreWithLoss(int laterVersion) {
-        PartitionId id = deleteOrders(Feature.RESTORE_EPOCHS.version());
+        world.useVersion(Feature.RESTORE_EPOCHS.version());
+        PartitionId id = deleteOrders();
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
         world.submit(new MetadataCommand.RaiseMetadataVersion(laterVersion));
         return id;
     }
 
-    private PartitionId deleteOrders(int metadataVersion) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(metadataVersion));
+    /** The replicas of a deleted topic stay until then. */
+    private void finishLastUpload(PartitionId id) {
+        PartitionImage sealed = world.image().hostedPartition(id).orElseThrow();
+        assertThat(world.submit(new MetadataCommand.ConfirmTail(world.ref(sealed.leader()), sealed.leaderEpoch(), id)))
+                .isEqualTo(MetadataCommandReply.OK);
+    }
+
+    private PartitionId deleteOrders() {
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         return id;

@@ -7,7 +7,6 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Kind;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -82,7 +81,6 @@ final class SickReplicaPolicyTest {
 
     @Test
     void aRecoveredReplicaTakesOverFromASickIsrWhichMayJoinItAgain() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         judge(3, Kind.SLOW_DISK, Stage.EXCLUDED);
         judge(2, Kind.SLOW_DISK, Stage.EXCLUDED);
         judge(1, Kind.HUNG_DISK, Stage.EXCLUDED);
@@ -99,7 +97,6 @@ final class SickReplicaPolicyTest {
 
     @Test
     void aReassignmentEndsWhenItsTargetReplacesASickLeader() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         world.fence(2, 3);
         world.submit(new MetadataCommand.ReassignPartitions(List.of(new PartitionTarget(id, ids(2))), 0, false));
         judge(1, Kind.HUNG_DISK, Stage.EXCLUDED);

@@ -68,7 +68,7 @@ final class StoredSettingsTest {
         }
         MetadataWorld world = MetadataWorld.withBrokers(1);
         for (int version : List.of(7, 8)) {
-            world.submit(new MetadataCommand.RaiseMetadataVersion(version));
+            world.useVersion(version);
             Map.of(
                             "max.decompressed.message.bytes", SettingsOwner.ALL_BROKERS,
                             "consumer.assignment.interval.ms", SettingsOwner.group("billing"),
@@ -128,7 +128,7 @@ final class StoredSettingsTest {
 
     private static List<String> accepted(SettingsOwner owner) {
         MetadataWorld world = MetadataWorld.withBrokers(1);
-        world.submit(new MetadataCommand.RaiseMetadataVersion(RELEASED));
+        world.useVersion(RELEASED);
         return (owner.kind() == SettingsOwner.Kind.GROUP ? SettingTable.ofGroups() : SettingTable.ofBrokers())
                 .entrySet().stream()
                         .filter(row -> world.submit(new MetadataCommand.AlterSettings(

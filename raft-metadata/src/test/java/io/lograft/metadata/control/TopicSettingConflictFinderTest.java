@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.PartitionImage;
@@ -90,7 +89,6 @@ final class TopicSettingConflictFinderTest {
 
     private static MetadataWorld worldWithTier() {
         MetadataWorld world = MetadataWorld.withBrokers(2);
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         PartitionId id =
                 world.topic("orders", 1, 1, Map.of("remote.storage.enable", "true", "cleanup.policy", "delete"));
         PartitionImage partition = world.partition(id);

@@ -2,7 +2,6 @@ package io.lograft.metadata.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
@@ -164,7 +163,6 @@ class RackRuleTest {
 
     private static MetadataWorld world(SortedMap<Integer, String> racks) {
         MetadataWorld world = MetadataWorld.withBrokers(racks.size());
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.TOPIC_GROWTH.version()));
         racks.forEach((id, rack) -> {
             if (!rack.isEmpty()) {
                 world.submit(new MetadataCommand.AlterSettings(

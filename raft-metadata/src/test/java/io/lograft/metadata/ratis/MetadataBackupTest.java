@@ -83,7 +83,6 @@ class MetadataBackupTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aReplicaThatHasMovedSinceTheBackupLeadsInThePlaceOfTheFormer(boolean isSealed) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         PartitionId single = world.topic("single", 1, 1, Map.of("remote.storage.enable", "true"));
         if (isSealed) {
             world.submit(new MetadataCommand.DeleteTopic("single", Optional.empty()));
@@ -115,7 +114,7 @@ class MetadataBackupTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 7, MetadataVersion.LATEST})
     void aBackupOfAnyVersionIsRestoredWithAPauseOfDeletionsThatItsVersionCanEnd(int version) {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(version));
+        world.useVersion(version);
         ClusterImage restored = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
         MetadataCommand resume = new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(List.of("deletions.paused")), false);

@@ -57,7 +57,6 @@ class HealthFactsTest {
     }
 
     private void announce(int broker, String... hosts) {
-        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(2));
         cluster.carryOut(new MetadataCommand.AnnounceKafkaAddresses(
                 cluster.image().broker(new BrokerId(broker)).orElseThrow().ref(),
                 Stream.of(hosts).map(host -> new BrokerAddress(host, 9092, "")).toList()));

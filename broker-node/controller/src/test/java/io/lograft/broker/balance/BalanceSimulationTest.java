@@ -7,13 +7,13 @@ import static io.lograft.broker.balance.SimulatedCluster.id;
 import static io.lograft.broker.balance.SimulatedCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.balance.BalanceSettings.Mode;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -195,8 +195,7 @@ final class BalanceSimulationTest {
 
     /** Brokers 1 to 99 in three racks have all replicas, and broker 100 is new. */
     private static ClusterImage largeCluster() {
-        List<MetadataRecord> records =
-                new ArrayList<>(List.of(new MetadataRecord.ClusterRecord("large", MetadataVersion.LATEST)));
+        List<MetadataRecord> records = new ArrayList<>(List.of(Founding.record("large")));
         for (int id = 1; id <= 100; id++) {
             records.add(new MetadataRecord.BrokerRecord(
                     id(id),

@@ -2,6 +2,7 @@ package io.lograft.broker.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.balance.BalanceSettings.Mode;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
@@ -13,7 +14,6 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -84,7 +84,7 @@ final class SimulatedCluster {
     SimulatedCluster(String racks, BalanceMistake mistake, long seed) {
         this.mistake = mistake;
         this.random = new Random(seed);
-        submit(new MetadataCommand.FormCluster("simulated", MetadataVersion.LATEST));
+        Founding.commands("simulated").forEach(this::submit);
         racks.chars().forEach(rack -> add((char) rack, 1_000 * GB));
         electController();
     }

@@ -20,7 +20,6 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
@@ -68,7 +67,6 @@ final class ControllerGrowthTest {
 
     @Test
     void brokersTopicsAndUsersThatCameAndWentLeaveNothing() {
-        submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         metadata.topic(ORDERS.topic(), "orders", 1);
         liveness.elected(metadata.image(), Optional.empty(), nowMs, new ArrayList<>());
 

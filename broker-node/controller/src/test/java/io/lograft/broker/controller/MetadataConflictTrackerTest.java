@@ -2,6 +2,7 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
@@ -38,7 +39,7 @@ final class MetadataConflictTrackerTest {
 
     @BeforeEach
     void formCluster() {
-        apply(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        Founding.commands("cluster").forEach(this::apply);
         for (BrokerId id : List.of(ONE, TWO)) {
             apply(new MetadataCommand.RegisterBroker(
                     id, new UUID(1, id.value()), "cluster", new BrokerAddress("host" + id, 1, ""), List.of(), true));

@@ -1,5 +1,6 @@
 package io.lograft.broker.fuzz;
 
+import io.lograft.broker.Founding;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
@@ -7,7 +8,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -36,7 +37,7 @@ public final class FuzzedMetadata {
 
     /** Registers both brokers. */
     public FuzzedMetadata() {
-        submit(new MetadataCommand.FormCluster(CLUSTER, 1));
+        apply(List.of(Founding.record(CLUSTER)));
         for (BrokerId id : List.of(SELF, OTHER)) {
             submit(new MetadataCommand.RegisterBroker(
                     id, new UUID(0, id.value()), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
@@ -44,11 +45,24 @@ public final class FuzzedMetadata {
         }
     }
 
+    /** Makes it a cluster that was founded at this metadata version. Only for a test of that version, or of an upgrade. */
+    public void useVersion(int version) {
+        apply(List.of(Founding.record(CLUSTER, version)));
+    }
+
     /** Makes a topic of two replicas. */
     public void topic(TopicId id, String name, int partitionCount) {
         boolean isInternal = name.startsWith("__");
         submit(new MetadataCommand.CreateTopic(
-                id, name, partitionCount, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false));
+                id,
+                name,
+                partitionCount,
+                2,
+                new TreeMap<>(),
+                ConfiguredTopicDefaults.STANDARD.resolve(image),
+                0,
+                isInternal,
+                false));
         FuzzChecks.check(image.topic(id).isPresent(), "topic " + name);
     }
 
@@ -85,13 +99,17 @@ public final class FuzzedMetadata {
 
     /** Carries out a command, on its way through the log and back as in a cluster. */
     public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
-        long before = image.index();
         MetadataCommandResult decision = MetadataCommandDispatcher.decide(
-                image, before + 1, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)));
+                image, image.index() + 1, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)));
         MetadataCommandReply told = MetadataReplyCodec.fromBytes(MetadataReplyCodec.toBytes(decision.reply()));
         FuzzChecks.check(told.equals(decision.reply()), "told " + told + " instead of " + decision.reply());
-        image = image.apply(before + 1, decision.records());
-        listener.changed(before, decision.records(), image);
+        apply(decision.records());
         return CompletableFuture.completedFuture(decision.reply());
+    }
+
+    private void apply(List<MetadataRecord> records) {
+        long before = image.index();
+        image = image.apply(before + 1, records);
+        listener.changed(before, records, image);
     }
 }

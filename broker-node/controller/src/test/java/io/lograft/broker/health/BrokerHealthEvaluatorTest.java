@@ -2,6 +2,7 @@ package io.lograft.broker.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.health.BrokerHealthSample.OfCommits;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import io.lograft.broker.health.BrokerHealthSample.OfLinks;
@@ -47,7 +48,7 @@ final class BrokerHealthEvaluatorTest {
 
     private void form(int metadataVersion) {
         image = ClusterImage.empty();
-        submit(new MetadataCommand.FormCluster("test", metadataVersion));
+        Founding.commands("test", metadataVersion).forEach(this::submit);
         for (int id = 1; id <= 3; id++) {
             submit(new MetadataCommand.RegisterBroker(
                     new BrokerId(id),

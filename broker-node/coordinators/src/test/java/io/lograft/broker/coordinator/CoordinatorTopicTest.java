@@ -7,6 +7,7 @@ import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
@@ -30,6 +31,8 @@ final class CoordinatorTopicTest {
 
     @Test
     void beforeTheUpgradeItIsNotCreated() {
+        metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
+
         assertThat(refusal().message()).contains("lograft metadata upgrade");
         assertThat(metadata.image().topic(NAME)).isEmpty();
     }
@@ -50,8 +53,7 @@ final class CoordinatorTopicTest {
     }
 
     @Test
-    void afterTheUpgradeOnlyBrokersCreateItAndUsersCannotDeleteOrExtendIt() {
-        upgrade();
+    void onlyBrokersCreateItAndUsersCannotDeleteOrExtendIt() {
         assertThat(createAsUser(1).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
 
         assertThat(topic.find("payments").join()).isInstanceOf(LeaderLookupResult.Found.class);
@@ -64,6 +66,7 @@ final class CoordinatorTopicTest {
 
     @Test
     void aUsersTopicOfThatNameStaysOrdinaryAndBlocksTransactionsUntilItIsDeleted() {
+        metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
         assertThat(createAsUser(1).isOk()).isTrue();
         upgrade();
 
@@ -82,7 +85,7 @@ final class CoordinatorTopicTest {
     }
 
     private void upgrade() {
-        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()))
+        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
                         .isOk())
                 .isTrue();
     }

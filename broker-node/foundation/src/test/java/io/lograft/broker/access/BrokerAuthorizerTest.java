@@ -23,6 +23,7 @@ class BrokerAuthorizerTest {
 
     @Test
     void withoutMetadataUsersTryAgainAndASuperUserMayOnlyLook() {
+        access.forgetMetadata();
         Caller admin = access.caller("admin", "");
         assertThat(access.authorizer.checkCredentials(alice.identity()).map(Failure::code))
                 .contains(ErrorCode.UNAVAILABLE);

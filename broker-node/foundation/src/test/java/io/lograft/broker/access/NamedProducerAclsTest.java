@@ -14,16 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class NamedProducerAclsTest {
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
-
-    @BeforeEach
-    void upgrade() {
-        access.raiseMetadataVersion(Feature.PRODUCER_NAMES_BY_USER.version());
-    }
 
     @Test
     void aNameWithoutAnAclIsFreeForProducersAlone() {
@@ -79,7 +73,7 @@ class NamedProducerAclsTest {
 
     @Test
     void beforeTheMetadataUpgradeOnlyDenialsStopARunningProducer() {
-        access.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
+        access.useVersion(Feature.ACCESS_CONTROL.version());
         access.put(write("alice", "*"), write("bob", "*").denying());
 
         assertThat(allowed("pay-1")).containsExactly("admin", "alice", "carol");

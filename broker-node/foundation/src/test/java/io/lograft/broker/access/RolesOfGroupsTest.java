@@ -109,9 +109,9 @@ class RolesOfGroupsTest {
         access.put(RoleMember.ofGroup("billing", "a, ü+%"));
         Caller caller = caller(access, withToken("alice,b", "a, ü+%", "/sales"));
 
-        access.raiseMetadataVersion(Feature.TOKEN_GROUPS.version() - 1);
+        access.useVersion(Feature.TOKEN_GROUPS.version() - 1);
         assertThat(CallerIdentity.parse(caller.patternReader())).isEqualTo(withToken("alice,b"));
-        access.raiseMetadataVersion(Feature.TOKEN_GROUPS.version());
+        access.useVersion(Feature.TOKEN_GROUPS.version());
         assertThat(CallerIdentity.parse(caller.patternReader())).isEqualTo(withToken("alice,b", "a, ü+%"));
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.access;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.Founding;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.command.BrokerAddress;
@@ -25,7 +26,7 @@ public final class TestAccess implements Clock {
     public final List<String> audited = new ArrayList<>();
     public final BrokerAuthorizer authorizer;
 
-    private ClusterImage image = ClusterImage.empty();
+    private ClusterImage image = ClusterImage.empty().apply(1, List.of(Founding.record("cluster")));
     private long passedMs;
 
     public TestAccess(SecurityMode mode) {
@@ -61,9 +62,8 @@ public final class TestAccess implements Clock {
         return id;
     }
 
-    /** Forms a cluster that has this one live broker. */
+    /** Gives the cluster a live broker. */
     public void startBroker(BrokerId id) {
-        decide(new MetadataCommand.FormCluster("cluster", 1));
         decide(new MetadataCommand.RegisterBroker(
                 id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         decide(new MetadataCommand.UnfenceBroker(image.brokers().get(id).ref(), List.of()));
@@ -74,8 +74,14 @@ public final class TestAccess implements Clock {
                 .records());
     }
 
-    public void raiseMetadataVersion(int version) {
-        apply(List.of(new MetadataRecord.ClusterRecord("cluster", version)));
+    /** Only for a test of an older metadata version, or of an upgrade. */
+    public void useVersion(int version) {
+        apply(List.of(Founding.record("cluster", version)));
+    }
+
+    /** The broker has no metadata from now on, as at its start. */
+    public void forgetMetadata() {
+        image = ClusterImage.empty();
     }
 
     private void apply(List<MetadataRecord> records) {

@@ -7,6 +7,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicId;
 import java.time.Instant;
@@ -23,7 +24,7 @@ class PartitionFindingsTest {
     private int fullDisks;
     private int offlineDisks;
     private boolean isThirdFenced;
-    private int metadataVersion = Feature.COMPARED_LOGS.version();
+    private int metadataVersion = MetadataVersion.LATEST;
 
     private static Partition partition(int leader, List<Integer> isr) {
         return partition(leader, isr, Optional.empty(), -1);
@@ -115,7 +116,7 @@ class PartitionFindingsTest {
         assertThat(explained(offline(List.of(), List.of(3))).getFirst()).contains("it waits for broker 3,");
         assertThat(explained(offline(List.of(), List.of(1))).getFirst()).doesNotContain("start broker");
 
-        metadataVersion--;
+        metadataVersion = Feature.COMPARED_LOGS.version() - 1;
         assertThat(explained(offline(List.of(3), List.of(1))).getFirst()).contains("or report its log -> start");
     }
 

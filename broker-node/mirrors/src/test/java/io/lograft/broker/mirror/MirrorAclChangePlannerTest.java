@@ -13,7 +13,6 @@ import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MirrorChange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +25,7 @@ final class MirrorAclChangePlannerTest {
     private static final AccessRule ALICE = AccessRule.allow("alice", Operation.READ, "topic:pay");
     private static final AccessRule BOB = AccessRule.allow("bob", Operation.READ, "topic:pay");
 
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final ModelChangeOver model = new ModelChangeOver();
 
     @BeforeEach
     void followUsers() {

@@ -13,7 +13,6 @@ import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 final class MirrorChangeOverTest {
     private static final Action WATCHING = Action.SOURCE_ENDS;
 
-    private final ModelChangeOver model = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+    private final ModelChangeOver model = new ModelChangeOver();
 
     @AfterEach
     void endRuns() {
@@ -64,7 +63,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aFailoverSkipsSchemaIdsBeforeItCompletesAndOffsetsWithIt() {
-        ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST);
+        ModelChangeOver lost = new ModelChangeOver();
         lost.isSourceDown = true;
         lost.sourceEnd = 3 * OffsetGaps.STEP;
         lost.change(new MirrorChange.CopyGaps(lost.link("b").topic(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
@@ -79,19 +78,20 @@ final class MirrorChangeOverTest {
 
     @Test
     void nothingJumpsInAPromotionOrBeforeTheUpgrade() {
-        ModelChangeOver moved = new ModelChangeOver(MetadataVersion.LATEST);
+        ModelChangeOver moved = new ModelChangeOver();
         moved.promote().notes();
 
         assertThat(moved.schemaJumpCount).isZero();
         assertThat(floor(moved)).isZero();
-        assertThat(model.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
-        assertThat(floor(model)).isZero();
+        ModelChangeOver old = new ModelChangeOver(Feature.OFFSET_JUMPS.version() - 1);
+        assertThat(old.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
+        assertThat(floor(old)).isZero();
     }
 
     @Test
     void aPromotionWaitsAWhileForTheDeletionsThatWereHeld() {
         for (long start : List.of(0L, 5L)) {
-            ModelChangeOver held = new ModelChangeOver(MetadataVersion.LATEST);
+            ModelChangeOver held = new ModelChangeOver();
             held.change(new MirrorChange.MoveHolds(
                     held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
             Run run = held.promote().until(Action.LOCAL_STARTS);
@@ -109,7 +109,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aPromotionDoesNotWaitForDeletionsThatArePaused() {
-        ModelChangeOver held = new ModelChangeOver(MetadataVersion.LATEST);
+        ModelChangeOver held = new ModelChangeOver();
         held.change(new MirrorChange.MoveHolds(
                 held.link("a").topic(), new TreeMap<>(Map.of(0, new MirrorHold(5, 5, List.of())))));
         held.pauseDeletions();
@@ -189,7 +189,7 @@ final class MirrorChangeOverTest {
     @Test
     void aLostAnswerAtAnyStepIsAskedForAgain() {
         for (int lost = 1; ; lost++) {
-            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+            ModelChangeOver fresh = new ModelChangeOver();
             Run run = fresh.promote();
             for (int step = 1; step < lost && !run.isOver(); step++) {
                 run.step();
@@ -383,7 +383,7 @@ final class MirrorChangeOverTest {
     private static void killAfterEachStep(
             Function<ModelChangeOver, Run> start, BiConsumer<ModelChangeOver, String> check) {
         for (int last = 1; ; last++) {
-            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+            ModelChangeOver fresh = new ModelChangeOver();
             Run run = start.apply(fresh);
             for (int step = 1; step < last && !run.isOver(); step++) {
                 run.step();

@@ -8,7 +8,6 @@ import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.TopicLink;
@@ -28,7 +27,7 @@ final class MirrorHoldTest {
     private static final long DELAY_MS = 12_000;
     private static final TopicPartition IN = new TopicPartition("a", 0);
 
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final ModelChangeOver model = new ModelChangeOver();
     private final MirrorHoldPlanner planner = new MirrorHoldPlanner();
     private final PartitionId id = new PartitionId(model.link("a").topic(), 0);
     private long nowMs;

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.mirror.ModelChangeOver.Action;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class MirrorOffsetSyncPhaseTest {
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final ModelChangeOver model = new ModelChangeOver();
     private final List<PartitionId> read =
             List.of(new PartitionId(model.link("a").topic(), 0));
 

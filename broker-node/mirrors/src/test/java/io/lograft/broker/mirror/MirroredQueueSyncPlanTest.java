@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -18,7 +17,7 @@ final class MirroredQueueSyncPlanTest {
     private static final TopicPartition JOBS = new TopicPartition("a", 0);
     private static final TopicPartition RESULTS = new TopicPartition("b", 0);
 
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final ModelChangeOver model = new ModelChangeOver();
     private final PartitionId jobs = new PartitionId(model.link("a").topic(), 0);
     private final MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
 

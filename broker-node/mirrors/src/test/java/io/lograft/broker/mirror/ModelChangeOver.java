@@ -12,6 +12,7 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -66,9 +67,12 @@ final class ModelChangeOver {
     private long nowMs;
     private long lastId;
 
+    ModelChangeOver() {
+        this(MetadataVersion.LATEST);
+    }
+
     ModelChangeOver(int metadataVersion) {
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(metadataVersion))
-                .join();
+        metadata.useVersion(metadataVersion);
         change(new MirrorChange.Define(new Mirror(
                 MIRROR,
                 new Mirror.Source(

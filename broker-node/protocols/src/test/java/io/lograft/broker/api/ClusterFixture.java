@@ -1,12 +1,13 @@
 package io.lograft.broker.api;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -29,13 +30,18 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
     public volatile Optional<BrokerId> controller = Optional.of(new BrokerId(1));
 
     public ClusterFixture() {
-        carryOut(new MetadataCommand.FormCluster("cluster-a", 1));
+        image = image.apply(1, List.of(Founding.record("cluster-a")));
         for (int id = 1; id <= 3; id++) {
             carryOut(new MetadataCommand.RegisterBroker(
                     new BrokerId(id), new UUID(0, id), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
             carryOut(new MetadataCommand.UnfenceBroker(
                     image.brokers().get(new BrokerId(id)).ref(), List.of()));
         }
+    }
+
+    /** Makes it a cluster that was founded at this metadata version. Only for a test of that version, or of an upgrade. */
+    public void useVersion(int version) {
+        image = image.apply(image.index() + 1, List.of(Founding.record(image.clusterId(), version)));
     }
 
     public void topic(String name, int partitions) {
@@ -45,7 +51,7 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
                 partitions,
                 3,
                 new TreeMap<>(),
-                TopicDefaults.STANDARD,
+                ConfiguredTopicDefaults.STANDARD.resolve(image),
                 0,
                 false,
                 false));

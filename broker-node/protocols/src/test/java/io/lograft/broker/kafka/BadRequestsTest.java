@@ -256,9 +256,9 @@ final class BadRequestsTest {
                 Errors.GROUP_ID_NOT_FOUND,
                 (DeleteGroupsRequestData r) -> r.setGroupsNames(List.of("none")));
         bad(
-                "a transaction before the upgrade",
+                "a transactional id whose coordinator was never looked up",
                 ApiKeys.INIT_PRODUCER_ID,
-                Errors.INVALID_REQUEST,
+                Errors.NOT_COORDINATOR,
                 (InitProducerIdRequestData r) -> r.setTransactionalId("t").setTransactionTimeoutMs(1));
         bad(
                 "an election of an unknown partition",

@@ -51,7 +51,6 @@ import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
@@ -238,10 +237,16 @@ public final class ServedBroker implements AutoCloseable {
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, ConfiguredTopicDefaults.STANDARD));
     }
 
-    /** Raises the metadata version, and makes this broker the only live one, so that markers are sent to it. */
+    /** Only for a test of an older metadata version, or of an upgrade. */
+    public void useVersion(int version) {
+        ClusterImage before = metadata.image();
+        metadata.useVersion(version);
+        coordinators.imageChanged(before, metadata.image(), Optional.empty());
+    }
+
+    /** Creates the topic of transactions, and makes this broker the only live one, so that markers are sent to it. */
     public void allowTransactions() {
         ClusterImage before = metadata.image();
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         metadata.topic(FuzzedBroker.TRANSACTIONS.topic(), InternalTopic.TRANSACTIONS.topicName(), 1);
         metadata.submit(new MetadataCommand.FenceBrokers(
                 List.of(before.brokers().get(FuzzedBroker.OTHER).ref())));

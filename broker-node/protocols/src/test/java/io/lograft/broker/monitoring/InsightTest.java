@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
+import io.lograft.broker.Founding;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.service.EffectiveSettingResolver;
@@ -15,7 +16,6 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -45,7 +45,7 @@ class InsightTest {
 
     @BeforeEach
     void form() {
-        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        Founding.commands("cluster").forEach(this::submit);
         for (int id : List.of(1, 2)) {
             submit(new MetadataCommand.RegisterBroker(
                     new BrokerId(id),

@@ -2,6 +2,7 @@ package io.lograft.broker.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.Clock;
@@ -72,7 +73,6 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -229,7 +229,7 @@ public final class TieredBroker implements Clock {
                 FetchBufferPool.unpooled());
         openDisk();
         apply(List.of(
-                new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
+                Founding.record("cluster"),
                 new MetadataRecord.BrokerRecord(
                         SELF.id(),
                         SELF.epoch(),
@@ -239,7 +239,7 @@ public final class TieredBroker implements Clock {
                         false,
                         false,
                         SELF.epoch()),
-                new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.COMMIT, parse(settings), false),
+                new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.QUORUM, parse(settings), false),
                 ledIn(0)));
         logs.start(newTaskRunner());
         settle();

@@ -13,7 +13,6 @@ import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.Reassignment;
@@ -47,7 +46,6 @@ class DesiredReplicaStateFactoryTest {
     @Test
     void theExpiryOfProducersFollowsAChangeAtRunTime() {
         FuzzedMetadata cluster = new FuzzedMetadata();
-        cluster.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         cluster.topic(new TopicId(1, 1), "orders", 1);
         assertThat(producerExpiry(cluster.image())).isEqualTo(BROKER.producerExpiry());
 
@@ -75,7 +73,6 @@ class DesiredReplicaStateFactoryTest {
     @Test
     void aMirrorSuspendsTheRetentionWithoutChangingTheValuesThatAreSaved() {
         FuzzedMetadata cluster = new FuzzedMetadata();
-        cluster.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         TopicId id = new TopicId(1, 1);
         Mirror mirror = new Mirror(
                 "old",

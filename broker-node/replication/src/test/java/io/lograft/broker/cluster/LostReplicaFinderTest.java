@@ -2,6 +2,7 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
 import io.lograft.broker.cluster.LostReplicaFinder.StartupState;
 import io.lograft.broker.cluster.LostReplicaFinder.UnflushedLoss;
@@ -53,7 +54,14 @@ class LostReplicaFinderTest {
         MetadataRecord topic =
                 new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
         return ClusterImage.empty()
-                .apply(20, List.of(self, topic, partition(IN_SYNC, SELF), partition(OUT_OF_SYNC, OTHER)));
+                .apply(
+                        20,
+                        List.of(
+                                Founding.record("cluster"),
+                                self,
+                                topic,
+                                partition(IN_SYNC, SELF),
+                                partition(OUT_OF_SYNC, OTHER)));
     }
 
     private static MetadataRecord partition(PartitionId id, BrokerId inSync) {
@@ -78,12 +86,14 @@ class LostReplicaFinderTest {
 
     @Test
     void upToMetadataVersion8ItVouchesForWhatWasFlushedBeforeACrash() {
+        useVersion8();
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL), log(FlushMode.COMMIT), Set.of()))
                 .isEmpty();
     }
 
     @Test
-    void withTheCommitModeQuorumAPowerCutIsReportedOnceForEachStateOfTheLog() {
+    void atMetadataVersion8APowerCutWithQuorumIsReportedOnceForEachStateOfTheLog() {
+        useVersion8();
         ReplicaReport reported = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
         ReplicaReport outdated = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 90);
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
@@ -95,7 +105,6 @@ class LostReplicaFinderTest {
 
     @Test
     void lostWriteBuffersCountLikeAPowerCutOnlyWithTheCommitModeQuorum() {
-        raiseVersion();
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
         LostReplica whole = new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
         StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.BUFFERED);
@@ -113,7 +122,6 @@ class LostReplicaFinderTest {
 
     @Test
     void everyRestartedMemberIsReportedAndALogThatWasNotFoundCountsAsEmpty() {
-        raiseVersion();
         StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE);
 
         assertThat(find(afterKill, log(FlushMode.OS), Set.of()))
@@ -124,7 +132,6 @@ class LostReplicaFinderTest {
 
     @Test
     void aReportIsRepeatedOnlyIfItChangesTheMetadata() {
-        raiseVersion();
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
         assertThat(afterPowerCutWithQuorum(List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 90))))
@@ -139,7 +146,6 @@ class LostReplicaFinderTest {
 
     @Test
     void anUnconfirmedWinnerIsReportedAgainSoThatItLeavesTheIsr() {
-        raiseVersion();
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
         assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of(tail.from(SELF))))
@@ -154,8 +160,8 @@ class LostReplicaFinderTest {
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
-    private void raiseVersion() {
-        image = image.apply(21, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.COMPARED_LOGS.version())));
+    private void useVersion8() {
+        image = image.apply(21, List.of(Founding.record("cluster", Feature.COMPARED_LOGS.version() - 1)));
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<ReplicaReport> lost) {
@@ -249,7 +255,8 @@ class LostReplicaFinderTest {
     }
 
     @Test
-    void vouchesForALogThatWasNeverMadeInADirectoryThatItHadBefore() {
+    void upToMetadataVersion8ItVouchesForALogThatWasNeverMadeInADirectoryThatItHadBefore() {
+        useVersion8();
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), Map.of(), Set.of()))
                 .isEmpty();
     }
@@ -288,7 +295,7 @@ class LostReplicaFinderTest {
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100));
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), log(FlushMode.OS), Set.of()))
                 .as("the page cache survives the end of a process")
-                .isEmpty();
+                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
     }
 
     @Test
@@ -308,7 +315,13 @@ class LostReplicaFinderTest {
                         Optional.empty())));
 
         assertThat(LostReplicaFinder.find(waiting, SELF, List.of(), true))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+                .containsExactly(new LostReplica(
+                        IN_SYNC,
+                        LostReplica.Cause.DISK,
+                        -1,
+                        0,
+                        Optional.of(new LostReplica.Missing(false, false)),
+                        Optional.empty()));
     }
 
     @Test

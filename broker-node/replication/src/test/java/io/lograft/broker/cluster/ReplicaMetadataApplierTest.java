@@ -2,6 +2,7 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -10,7 +11,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -73,8 +73,8 @@ class ReplicaMetadataApplierTest {
                 new TopicId(id, id), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false));
     }
 
-    private void start(int metadataVersion) {
-        submit(new MetadataCommand.FormCluster("cluster", metadataVersion));
+    private void start() {
+        Founding.commands("cluster").forEach(this::submit);
         submit(new MetadataCommand.RegisterBroker(
                 SELF, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         long epoch = image.brokers().get(SELF).epoch();
@@ -87,7 +87,7 @@ class ReplicaMetadataApplierTest {
 
     @Test
     void settingsOfAllBrokersReachReplicasThatRun() {
-        start(2);
+        start();
 
         submit(new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("log.retention.ms", "77")), new TreeSet<>(), false));
@@ -98,7 +98,7 @@ class ReplicaMetadataApplierTest {
 
     @Test
     void aPauseOfDeletionsReachesAllButInternalTopicsAndKeepsTheirObjects() {
-        start(MetadataVersion.LATEST);
+        start();
         submit(new MetadataCommand.AlterTopic(
                 "orders", new TreeMap<>(Map.of("remote.log.delete.on.disable", "true")), new TreeSet<>(), false));
         configured.clear();

@@ -254,6 +254,10 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                 index, MetadataCommandDispatcher.decide(image, index, command).records());
     }
 
+    BrokerRef registeredSelf() {
+        return image.broker(SELF).orElseThrow().ref();
+    }
+
     void releaseThreads() {
         held.clear();
         pass(100);

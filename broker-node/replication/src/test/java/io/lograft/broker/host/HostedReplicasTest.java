@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
@@ -29,7 +30,6 @@ import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -220,7 +220,7 @@ final class HostedReplicasTest {
 
     @Test
     void aMissingFolderOfADeletedTopicDoesNotMakeTheRestoredReplicaLost() throws IOException {
-        createInMetadata(OLD, MetadataVersion.LATEST);
+        createInMetadata(OLD);
         broker.stop();
         moveFolderTo("elsewhere");
         assertThat(lossesOfAStart()).doesNotContain(MISSING);
@@ -1307,11 +1307,11 @@ final class HostedReplicasTest {
     }
 
     private void createInMetadata(DesiredReplicaState spec) {
-        createInMetadata(spec, 1);
+        createInMetadata(spec, MetadataVersion.LATEST);
     }
 
     private void createInMetadata(DesiredReplicaState spec, int metadataVersion) {
-        broker.carryOut(new MetadataCommand.FormCluster("cluster", metadataVersion));
+        Founding.commands("cluster", metadataVersion).forEach(broker::carryOut);
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
                 new UUID(1, 1),
@@ -1319,7 +1319,7 @@ final class HostedReplicasTest {
                 new BrokerAddress("host", 1, ""),
                 List.of(broker.first.id, broker.second.id),
                 true));
-        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
+        broker.carryOut(new MetadataCommand.UnfenceBroker(broker.registeredSelf(), List.of()));
         broker.carryOut(new MetadataCommand.CreateTopic(
                 spec.id().topic(),
                 spec.name().topic(),
@@ -1365,7 +1365,7 @@ final class HostedReplicasTest {
 
     private void placeInMetadata(List<Integer> replicas, List<Integer> isr, int lastUncleanEpoch) {
         if (broker.image.hostedPartition(OLD.id()).isEmpty()) {
-            createInMetadata(OLD, MetadataVersion.LATEST);
+            createInMetadata(OLD);
         }
         PartitionImage partition = new PartitionImage(
                 0,

@@ -2,16 +2,15 @@ package io.lograft.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataBackupRestorer;
@@ -42,7 +41,7 @@ final class MetadataCopyKeeperTest {
 
     @BeforeEach
     void formCluster() {
-        broker.carryOut(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        Founding.commands("cluster").forEach(broker::carryOut);
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
                 new UUID(1, 1),
@@ -50,7 +49,7 @@ final class MetadataCopyKeeperTest {
                 new BrokerAddress("host", 1, ""),
                 List.of(broker.first.id, broker.second.id),
                 true));
-        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
+        broker.carryOut(new MetadataCommand.UnfenceBroker(broker.registeredSelf(), List.of()));
     }
 
     private CompletableFuture<Void> start() throws IOException {
@@ -127,7 +126,7 @@ final class MetadataCopyKeeperTest {
         ClusterImage withSetting = broker.image;
         broker.pass(200);
 
-        change(new MetadataCommand.AllocateProducerIds(new BrokerRef(HostFixture.SELF, 2), 10));
+        change(new MetadataCommand.AllocateProducerIds(broker.registeredSelf(), 10));
         broker.pass(60_000);
 
         assertThat(broker.image.nextProducerId()).isEqualTo(10);
@@ -159,7 +158,7 @@ final class MetadataCopyKeeperTest {
     void aCopyThatDiffersOnlyInItsBrokersIsNotNewer() throws IOException {
         start();
         ClusterImage backup = broker.image;
-        change(new MetadataCommand.FenceBrokers(List.of(new BrokerRef(HostFixture.SELF, 2))));
+        change(new MetadataCommand.FenceBrokers(List.of(broker.registeredSelf())));
         broker.pass(1_000);
         assertThat(copyIn(broker.first).index()).isGreaterThan(backup.index());
         restore(backup);

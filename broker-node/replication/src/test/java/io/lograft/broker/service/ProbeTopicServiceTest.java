@@ -8,7 +8,6 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -35,7 +34,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void eachBrokerLeadsOnePartitionAndNothingStaysAfterTheRelease() {
-        upgrade();
         List<?> before = world.image().toRecords();
         ProbeTopicService service = started(FIRST);
 
@@ -54,7 +52,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void aRestartedBrokerDeletesWhatItHeldAndLeavesTheProbesOfOthers() {
-        upgrade();
         service(FIRST).hold(() -> {});
         ProbeTopicService.Hold running = started(SECOND).hold(() -> {});
 
@@ -66,7 +63,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void theTaskOwnerDeletesTheTopicOfABrokerThatIsGone() {
-        upgrade();
         service(SECOND).hold(() -> {});
         started(FIRST);
         sweep();
@@ -82,7 +78,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void aCreationThatIsCommittedAfterItsReleaseIsSweptAway() {
-        upgrade();
         ProbeTopicService service = started(FIRST);
         isControllerSilent = true;
         assertThat(service.release(service.hold(() -> {})).join().isOk()).isFalse();
@@ -97,7 +92,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void holdsAreLimitedInNumberAndInTime() {
-        upgrade();
         ProbeTopicService service = started(FIRST);
         AtomicBoolean hasExpired = new AtomicBoolean();
         for (int count = 0; count < ProbeTopicService.HOLDS_MAX; count++) {
@@ -115,7 +109,6 @@ final class ProbeTopicServiceTest {
 
     @Test
     void aUsersTopicWithSuchANameStays() {
-        upgrade();
         TopicId id = new TopicId(7, 7);
         new TopicAdminService(world::submit, ConfiguredTopicDefaults.STANDARD, world::image)
                 .create(ProbeTopicNames.of(FIRST, id), 1, 1, Map.of(), false)
@@ -130,15 +123,9 @@ final class ProbeTopicServiceTest {
     /** An older voter would refuse the deletion, and its metadata would differ from then on. */
     @Test
     void noTopicIsCreatedBeforeTheUpgrade() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.PROBE_TOPICS.version() - 1))
-                .join();
+        world.useVersion(Feature.PROBE_TOPICS.version() - 1);
 
         assertThatThrownBy(() -> started(FIRST).hold(() -> {})).hasMessageContaining("lograft metadata upgrade");
-    }
-
-    private void upgrade() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
-                .join();
     }
 
     /** A broker that does not sweep, as if it had crashed. */

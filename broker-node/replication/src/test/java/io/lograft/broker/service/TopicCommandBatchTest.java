@@ -3,9 +3,9 @@ package io.lograft.broker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -27,7 +27,6 @@ final class TopicCommandBatchTest {
 
     @Test
     void aLargeRequestGoesInTurns() {
-        upgrade();
         batch(2 * TopicCommandBatch.CHANGES_MAX + 2, 1, this::later).send();
 
         assertThat(open).hasSize(1);
@@ -38,6 +37,7 @@ final class TopicCommandBatchTest {
 
     @Test
     void votersOfAnOlderVersionGetSingleCommands() {
+        metadata.useVersion(Feature.BATCHED_TOPIC_CHANGES.version() - 1);
         batch(150, 1, this::later).send();
 
         assertThat(open).hasSize(TopicCommandBatch.SINGLES_MAX);
@@ -48,7 +48,6 @@ final class TopicCommandBatchTest {
 
     @Test
     void topicsThatNoRequestNamedForCreationAreCreatedUpToTheLimit() {
-        upgrade();
         batch(3, 4_000, metadata::submit).sendUpToTheLimit();
 
         assertThat(errors()).containsExactly(ErrorCode.NONE, ErrorCode.NONE, ErrorCode.BUSY);
@@ -56,7 +55,6 @@ final class TopicCommandBatchTest {
 
     @Test
     void nothingIsSentAfterTheTimeout() {
-        upgrade();
         TimedMetadataCommandSubmitter controller = (command, timeoutMs) -> later(command);
         batch(2, 1, controller.within(0)).send();
 
@@ -66,17 +64,12 @@ final class TopicCommandBatchTest {
 
     @Test
     void theControllerRefusesAMixOfDeletionsAndOtherCommands() {
-        upgrade();
         TopicCommandBatch batch = batch(1, 1, metadata::submit);
         replies.add(batch.submit(new MetadataCommand.DeleteTopic("t0", Optional.empty())));
         batch.send();
 
         assertThat(errors()).containsOnly(ErrorCode.INVALID_REQUEST);
         assertThat(metadata.image().topics()).isEmpty();
-    }
-
-    private void upgrade() {
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
     }
 
     private TopicCommandBatch batch(int topicCount, int partitionCount, MetadataCommandSubmitter controller) {

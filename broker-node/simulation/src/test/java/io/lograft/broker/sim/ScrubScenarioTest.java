@@ -11,7 +11,6 @@ import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -169,9 +168,8 @@ class ScrubScenarioTest {
             if (services.stream()
                     .flatMap(service -> service.scrubs().stream())
                     .anyMatch(scrub -> scrub.verifiedBytes() > 0)) {
-                assertThat(cluster.quorum().image().supports(Feature.SCRUB)).isTrue();
                 scrubbedRuns++;
-            } else if (cluster.quorum().image().supports(Feature.SCRUB)) {
+            } else {
                 // The faults may leave no time for a pass before the topic is replaced by an empty one.
                 assertThat(cluster.userPartitions())
                         .as("seed %d", seed)

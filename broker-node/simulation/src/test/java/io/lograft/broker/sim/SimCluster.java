@@ -692,7 +692,7 @@ public final class SimCluster {
         scrub = config;
     }
 
-    /** For the processes that start from now on. The metadata version stays as it is. */
+    /** For the processes that start from now on. */
     public void turnOffJournals() {
         hasJournals = false;
     }

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
@@ -61,13 +61,8 @@ public final class SimQuorum {
         this.cluster = cluster;
         this.world = cluster.world();
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
-        carryOut(new MetadataCommand.FormCluster(
-                cluster.tenant().map(SimTenant::clusterId).orElse(CLUSTER),
-                cluster.hasJournals()
-                                || cluster.workload().hasCoordinators()
-                                || cluster.workload().hasRemoteStorage()
-                        ? MetadataVersion.LATEST
-                        : 1));
+        Founding.commands(cluster.tenant().map(SimTenant::clusterId).orElse(CLUSTER))
+                .forEach(this::carryOut);
         world.after(CHECK_MS, this::check);
     }
 

@@ -2,6 +2,7 @@ package io.lograft.broker.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
@@ -18,7 +19,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -58,7 +58,7 @@ final class RunTimeLimitsTest {
 
     @BeforeEach
     void formCluster() {
-        submit(new MetadataCommand.FormCluster("test", MetadataVersion.LATEST));
+        Founding.commands("test").forEach(this::submit);
         for (int id = 1; id <= 2; id++) {
             UUID own = new UUID(7, id);
             BrokerAddress address = new BrokerAddress("localhost", 7400 + id, "");

@@ -16,8 +16,6 @@ import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.service.DynamicConfigService;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -33,12 +31,11 @@ final class DeadLetterGuardTest {
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
     private static final Map<String, String> TAKES_LETTERS = Map.of("errors.deadletterqueue.group.enable", "true");
 
-    private final QueueBench bench = new QueueBench(Feature.QUEUES.version());
+    private final QueueBench bench = new QueueBench();
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
     private final DeadLetterTopicProvisioner topics = bench.cluster.deadLetterTopics();
 
     DeadLetterGuardTest() {
-        access.raiseMetadataVersion(Feature.QUEUES.version());
         bench.cluster.deadLetterCheck = (chooser, source, target) ->
                 access.authorizer.mayKeepCopying(CallerIdentity.parse(chooser), source, target);
     }
@@ -185,8 +182,6 @@ final class DeadLetterGuardTest {
 
     @Test
     void aChoiceWithAGroupsRightsIsTheGroupsAndEndsWithItsRights() {
-        bench.cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TOKEN_GROUPS.version()));
-        access.raiseMetadataVersion(Feature.TOKEN_GROUPS.version());
         PartitionId invoices = bench.createTopic("billing-invoices", Map.of());
         bench.run(invoices, new QueuePartitionAdminOperation.Start());
         PartitionId letters = bench.createTopic("billing-letters", TAKES_LETTERS);
@@ -217,8 +212,6 @@ final class DeadLetterGuardTest {
 
     @Test
     void aLaterTopicSendsNoLettersUntilAUserWhoMayReadItHasChosen() {
-        bench.cluster.metadata.carryOut(
-                new MetadataCommand.RaiseMetadataVersion(Feature.DEAD_LETTER_PRINCIPAL.version()));
         read("eve", Map.of());
         PartitionId letters = bench.createTopic("eve-letters", TAKES_LETTERS);
         allowEve(Operation.ALL, "topic:eve*");

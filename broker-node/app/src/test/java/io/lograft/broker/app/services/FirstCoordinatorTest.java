@@ -6,7 +6,6 @@ import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
@@ -19,7 +18,6 @@ final class FirstCoordinatorTest {
     void eachIsCreatedWithTwoOfThreeBrokersButNotWithOneAndGrowsLater() {
         for (InternalTopic kind : InternalTopic.values()) {
             ClusterFixture cluster = new ClusterFixture();
-            cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
             CoordinatorTopic first = new CoordinatorTopic(
                     kind,
                     cluster::image,

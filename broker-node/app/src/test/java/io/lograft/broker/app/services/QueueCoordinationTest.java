@@ -19,7 +19,6 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.transport.LeaderLookupResult;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
@@ -67,7 +66,6 @@ final class QueueCoordinationTest {
     private final PartitionId partition;
 
     QueueCoordinationTest() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.QUEUES.version()));
         storeBroker = ((LeaderLookupResult.Found)
                         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
                 .broker();
@@ -381,7 +379,6 @@ final class QueueCoordinationTest {
     void theStateOfATopicThatIsGoneStaysWhileDeletionsArePaused() {
         produce("a");
         take(worker("one"));
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.PAUSED_DELETIONS.version()));
         cluster.metadata.carryOut(pauseDeletions("true"));
 
         assertThat(storedPartitionsAfter(new MetadataCommand.DeleteTopic("orders", Optional.empty())))

@@ -17,7 +17,6 @@ import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.broker.queue.runtime.RedriveGroupOffsetStore;
 import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.store.QueueStateShard;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -38,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redrives over real logs and a real store. */
 final class QueueRedriveTest {
-    private final QueueBench bench = new QueueBench(Feature.BROKER_REDRIVES.version());
+    private final QueueBench bench = new QueueBench();
     private final TransactionalCluster cluster = bench.cluster;
     private final RedriveRunner runner = new RedriveRunner(cluster.taskLoop());
     private final PartitionId letters =

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.concurrent.ManualLoop;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -102,6 +106,16 @@ final class ReplicaPollingLeadershipBarrierTest {
                 .isNotDone();
 
         cluster.fence(3);
+        assertThat(passIfBroker3Says(epoch -> new CompletableFuture<>()))
+                .as("while broker 3 is eligible")
+                .isNotDone();
+
+        List<BrokerRef> isr = led().isr().stream()
+                .map(member -> cluster.image().brokers().get(member).ref())
+                .toList();
+        BrokerRef leader = cluster.image().brokers().get(cluster.self()).ref();
+        cluster.carryOut(new MetadataCommand.AlterIsr(
+                List.of(new IsrProposal(ledId(), leader, led().leaderEpoch(), led().partitionEpoch(), isr))));
         assertThat(passIfBroker3Says(epoch -> new CompletableFuture<>())).isCompleted();
     }
 }

@@ -78,7 +78,6 @@ final class TransactionCoordinationTest {
     private TransactionalProducerIdAndEpoch producer;
 
     private void start() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         TopicId topic = cluster.createTopic("orders", 6);
         IntStream.range(0, 6).forEach(number -> partitions.add(new PartitionId(topic, number)));
         coordinatorId = ((LeaderLookupResult.Found) cluster.await(
@@ -92,6 +91,7 @@ final class TransactionCoordinationTest {
 
     @Test
     void beforeTheUpgradeEverythingIsRefusedWithTheCommandThatHelps() {
+        cluster.metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
         TransactionCoordinatorService any = cluster.member(new BrokerId(1)).transactions();
         TransactionalProducerIdAndEpoch some = new TransactionalProducerIdAndEpoch(1, (short) 0);
         assertThat(List.of(
@@ -252,8 +252,31 @@ final class TransactionCoordinationTest {
     @ParameterizedTest
     @EnumSource
     void aTransactionThatLosesARestorableTopicCommitsNeitherRecordsNorOffsets(Afterwards afterwards) {
+        cluster.metadata.useVersion(Feature.SEALED_TOPICS.version() - 1);
+        deleteATieredTopicWithinATransaction(afterwards);
+
+        assertThat(cluster.await(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION)))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
+
+        cluster.pass(1_000);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
+        assertThat(stableOffsets()).containsOnly(2L);
+        GroupReply offsets = cluster.await(
+                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
+        assertThat(((GroupReply.Offsets) offsets).offsets()).isEmpty();
+    }
+
+    /** The deleted topic keeps its replicas until they have uploaded everything, so its restore lacks no record. */
+    @ParameterizedTest
+    @EnumSource
+    void aTransactionCommitsThoughOneOfItsTopicsIsSealed(Afterwards afterwards) {
+        deleteATieredTopicWithinATransaction(afterwards);
+
+        granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
+    }
+
+    private void deleteATieredTopicWithinATransaction(Afterwards afterwards) {
         start();
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.RESTORE_EPOCHS.version()));
         PartitionId tiered =
                 new PartitionId(cluster.createTopic("results", 1, Map.of("remote.storage.enable", "true")), 0);
         writeAll(0, V2);
@@ -269,16 +292,6 @@ final class TransactionCoordinationTest {
         }
         cluster.restartAll();
         coordinator = cluster.member(coordinatorId).transactions();
-
-        assertThat(cluster.await(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION)))
-                .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
-
-        cluster.pass(1_000);
-        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
-        assertThat(stableOffsets()).containsOnly(2L);
-        GroupReply offsets = cluster.await(
-                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
-        assertThat(((GroupReply.Offsets) offsets).offsets()).isEmpty();
     }
 
     enum Afterwards {
@@ -290,7 +303,6 @@ final class TransactionCoordinationTest {
     /** As in a restored cluster. The producer id names a partition that this cluster's topic will not have. */
     @Test
     void aLeaderEndsATransactionBeforeAnyProducerHasAskedForACoordinator() {
-        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         PartitionId restored = new PartitionId(cluster.createTopic("orders", 1), 0);
         ByteBuffer batch =
                 batch(new TransactionalProducerIdAndEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);

@@ -7,7 +7,6 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.runtime.QueueMetrics;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
 import java.util.Collections;
@@ -23,7 +22,7 @@ final class UnattendedQueueTest {
     /** Beyond the first check of retention. */
     private static final long EXPIRED_MS = 320_000;
 
-    private final QueueBench bench = new QueueBench(Feature.DEAD_LETTERS_ON_EXPIRY.version());
+    private final QueueBench bench = new QueueBench();
     private final PartitionId jobs = bench.createTopic("jobs", SHORT);
 
     UnattendedQueueTest() {

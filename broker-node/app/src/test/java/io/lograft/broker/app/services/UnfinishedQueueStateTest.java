@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.PartitionId;
 import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ final class UnfinishedQueueStateTest {
     @ParameterizedTest
     @ValueSource(strings = {"none", "key"})
     void aQueueThatIsResetToItsSavedStateKeepsItsDelaysAndRepeatsNoFinishedJob(String order) {
-        QueueBench bench = new QueueBench(Feature.UNFINISHED_QUEUE_RECORDS.version());
+        QueueBench bench = new QueueBench();
         bench.set("share.delay.enable", "true");
         bench.set("share.order", order);
         PartitionId jobs = bench.createTopic("jobs", Map.of());

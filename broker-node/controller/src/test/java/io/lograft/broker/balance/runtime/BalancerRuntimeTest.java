@@ -2,6 +2,7 @@ package io.lograft.broker.balance.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
@@ -53,7 +54,7 @@ final class BalancerRuntimeTest implements BalancerPort {
     private boolean isController = true;
 
     private void form(int version) {
-        apply(new MetadataCommand.FormCluster("test", version));
+        Founding.commands("test", version).forEach(this::apply);
         for (int id = 1; id <= 4; id++) {
             apply(new MetadataCommand.RegisterBroker(
                     new BrokerId(id), new UUID(1, id), "", new BrokerAddress("host", id, ""), List.of(), true));

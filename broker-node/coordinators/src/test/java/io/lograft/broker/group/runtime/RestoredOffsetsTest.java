@@ -2,6 +2,7 @@ package io.lograft.broker.group.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
@@ -16,7 +17,6 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
@@ -60,7 +60,7 @@ final class RestoredOffsetsTest {
     @BeforeEach
     void createATieredTopic() throws IOException {
         BrokerId self = new BrokerId(1);
-        submit(new MetadataCommand.FormCluster("cluster", Feature.RESTORE_EPOCHS.version()));
+        Founding.commands("cluster").forEach(this::submit);
         submit(new MetadataCommand.RegisterBroker(
                 self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(
@@ -85,8 +85,15 @@ final class RestoredOffsetsTest {
         image = image.apply(image.index() + 1, List.of(new RemoteLogRecord(FIRST, end, "key", extent)));
     }
 
-    /** Returns the first leader epoch after the restore. The coordinator hears of neither step. */
+    /** Only there does the deletion of a topic lose the records that were not uploaded. */
+    private void useVersionWithoutLastUploads() {
+        image = image.apply(
+                image.index() + 1, List.of(Founding.record("cluster", Feature.SEALED_TOPICS.version() - 1)));
+    }
+
+    /** Returns the first leader epoch after a restore that loses records. The coordinator hears of neither step. */
     private int deleteAndRestore() {
+        useVersionWithoutLastUploads();
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
         return image.partition(FIRST).orElseThrow().leaderEpoch();
@@ -146,7 +153,6 @@ final class RestoredOffsetsTest {
 
     @Test
     void aBackupHasTheHiddenOffsetsOfASealedTopic() throws IOException {
-        submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         ask(commit(15));
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         failOver();
@@ -301,6 +307,7 @@ final class RestoredOffsetsTest {
 
     @Test
     void anOffsetWhoseTransactionCommitsWhileItsTopicIsDeletedComesBack() {
+        useVersionWithoutLastUploads();
         ask(commit(5));
         ask(new GroupRequest.CommitInTransaction(commit(50), TRANSACTION));
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
@@ -328,7 +335,6 @@ final class RestoredOffsetsTest {
 
     @Test
     void theOffsetOfASealedTopicStaysBeyondItsUploads() throws IOException {
-        submit(new MetadataCommand.RaiseMetadataVersion(Feature.OFFSET_JUMPS.version()));
         ask(commit(50));
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));

@@ -27,7 +27,6 @@ import io.lograft.broker.mirror.check.ProducerFindings;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -93,7 +92,6 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
     @BeforeEach
     void mirrorOrders() {
-        here.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         here.topic(new TopicId(9, 9), "local", 1);
         change(new MirrorChange.Define(MIRROR));
         offer("orders");

@@ -17,7 +17,6 @@ import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -106,7 +105,6 @@ final class MirrorOwnershipTest {
                             BrokerSettings.DEFAULTS),
                     Clock.SYSTEM,
                     random::nextLong);
-            here.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
             change(new MirrorChange.Define(MIRROR));
             change(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.ACLS));
         }

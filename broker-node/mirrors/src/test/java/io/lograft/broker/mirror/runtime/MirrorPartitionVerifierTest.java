@@ -13,7 +13,6 @@ import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -64,7 +63,6 @@ final class MirrorPartitionVerifierTest {
     private VerifyMirrorResponse verify() {
         broker.write(3);
         FuzzedMetadata metadata = new FuzzedMetadata();
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         LocalReplicaRegistry partitions = new LocalReplicaRegistry();
         partitions.add(broker.replica());
         MirrorContext context = new MirrorContext(

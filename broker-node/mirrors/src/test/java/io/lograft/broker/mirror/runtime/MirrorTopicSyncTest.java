@@ -14,7 +14,6 @@ import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
@@ -75,7 +74,6 @@ final class MirrorTopicSyncTest {
 
     @BeforeEach
     void mirrorOrders() {
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         context.metadata().change(new MirrorChange.Define(FIRST)).join();
         offer("orders", AT_SOURCE);
         assertThat(inTask(sync(FIRST)::apply)).isEmpty();

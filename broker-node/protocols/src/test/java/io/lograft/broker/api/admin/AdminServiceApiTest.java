@@ -18,10 +18,10 @@ import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -134,14 +134,14 @@ final class AdminServiceApiTest {
                 NewTopic.newBuilder().setName("meant").setReplicationFactor(2));
         assertThat(response.getResults(0).getWarning())
                 .contains("2 replicas instead of 3", "2 of 3 brokers are available")
-                .contains("partition reassign plan --topic orders --replication-factor 3");
+                .contains("it gets the others once they are back");
         assertThat(response.getResults(1).getWarning()).isEmpty();
     }
 
     @Test
     void everyTopicGetsAnIdOfItsOwn() {
         create(NewTopic.newBuilder().setName("one"), NewTopic.newBuilder().setName("two"));
-        assertThat(cluster.commands.stream().map(command -> ((MetadataCommand.CreateTopic) command).id()))
+        assertThat(cluster.image().topics().stream().map(TopicImage::id))
                 .hasSize(2)
                 .doesNotHaveDuplicates();
     }
@@ -220,7 +220,6 @@ final class AdminServiceApiTest {
 
     @Test
     void electsInADeletedTopicByItsSealedName() {
-        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         TopicId id = new TopicId(9, 9);
         cluster.carryOut(new MetadataCommand.CreateTopic(
                 id, "orders", 1, 3, new TreeMap<>(Map.of("remote.storage.enable", "true")), DEFAULTS, 0, false, false));

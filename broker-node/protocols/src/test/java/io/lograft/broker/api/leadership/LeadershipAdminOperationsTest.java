@@ -6,8 +6,6 @@ import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.metadata.command.LostReplica;
-import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -54,7 +52,6 @@ final class LeadershipAdminOperationsTest {
 
     @Test
     void anUncleanElectionIsCleanIfADoubtfulReplicaSuffices() {
-        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         cluster.topic("orders", 1);
         List.of(1, 2, 3).forEach(cluster::fence);
         cluster.restart(1, LostReplica.Cause.RESTART);

@@ -12,7 +12,6 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -196,7 +195,6 @@ final class MetadataServiceApiTest {
 
     @Test
     void describesARestartedReplicaAsDoubtful() {
-        cluster.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         cluster.topic("orders", 1);
         List.of(1, 2, 3).forEach(cluster::fence);
         cluster.restart(1, LostReplica.Cause.RESTART);
@@ -221,7 +219,7 @@ final class MetadataServiceApiTest {
                 .containsExactlyInAnyOrder(1, 2, 3);
         assertThat(orders.getConfigsMap())
                 .containsEntry("min.insync.replicas", "2")
-                .containsEntry("flush.mode", "commit");
+                .containsEntry("flush.mode", "quorum");
         assertThat(orders.getPartitions(0).hasLogState()).isFalse();
         assertThat(ErrorCodes.fromProto(response.getTopics(1).getFailure().getCode()))
                 .isEqualTo(ErrorCode.UNKNOWN_TOPIC);

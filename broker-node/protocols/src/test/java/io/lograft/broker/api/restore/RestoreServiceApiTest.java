@@ -17,7 +17,6 @@ import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -73,7 +72,6 @@ final class RestoreServiceApiTest {
     })
     void anExchangeNeedsPermissionToReadAndDeleteTheName(String readable, String deletable, boolean isExchanged) {
         FuzzedMetadata metadata = new FuzzedMetadata();
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
         metadata.submit(new MetadataCommand.CreateTopic(
                 DELETED, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));

@@ -12,7 +12,6 @@ import io.lograft.broker.service.TopicDeletionGuard;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.TopicSettingConflictFinder;
@@ -48,7 +47,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Settings that change while brokers run; by the file of this one the retention is 1000 ms. */
@@ -62,11 +60,6 @@ final class AlterConfigsHandlersTest {
     private static final byte SUBTRACT = 3;
 
     private final ServedBroker broker = new ServedBroker();
-
-    @BeforeEach
-    void upgrade() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-    }
 
     @AfterEach
     void stop() {
@@ -108,17 +101,17 @@ final class AlterConfigsHandlersTest {
     @Test
     void aTopicFollowsTheClustersDurabilityAndShowsItsSource() {
         assertThat(alter(BROKER, "", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 3, commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 3, quorum of 5");
         assertThat(alter(BROKER, "1", SET, "flush.mode", "os")).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(alter(BROKER, "1", SET, "file.flush.mode", "os")).isEqualTo(Errors.INVALID_CONFIG);
 
         assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 1, os of 3, commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("os of 1, os of 3, quorum of 5");
         assertThat(alter(TOPIC, "orders", SET, "flush.ms", "5")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 1, os of 3, commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 1, os of 3, quorum of 5");
 
         assertThat(alter(BROKER, "", DELETE, "flush.mode", null)).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 1, quorum of 5");
     }
 
     @Test
@@ -159,8 +152,6 @@ final class AlterConfigsHandlersTest {
     @Test
     void removingASettingThatAllNewTopicsGetKeepsIt() {
         ClusterFixture cluster = new ClusterFixture();
-        cluster.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
-                .join();
         String key = "remote.storage.enable";
         TopicAdminService changes = new TopicAdminService(
                 cluster,
@@ -243,14 +234,14 @@ final class AlterConfigsHandlersTest {
     /** A Kafka would refuse a topic that a tool makes there with all its own settings. */
     @Test
     void theUsualFlushModeIsNoSettingOfTheTopicItself() {
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("quorum of 5");
     }
 
     @Test
     void aSettingThatEveryTopicHasGoesBackToTheDefault() {
         assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", DELETE, "flush.mode", null)).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("quorum of 5");
     }
 
     @Test
@@ -264,7 +255,7 @@ final class AlterConfigsHandlersTest {
                 .isEqualTo(Errors.INVALID_CONFIG);
         assertThat(alter(TOPIC, "orders", SET, "flush.mode", "os")).isEqualTo(Errors.NONE);
         assertThat(alter(TOPIC, "orders", SET, "flush.messages", "1")).isEqualTo(Errors.NONE);
-        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 5");
+        assertThat(described(TOPIC, "orders", "flush.mode")).isEqualTo("commit of 1, quorum of 5");
     }
 
     /** Spring's KafkaAdmin fails at a missing setting, and other tools would change it again for ever. */

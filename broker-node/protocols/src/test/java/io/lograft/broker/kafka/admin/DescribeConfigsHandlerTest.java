@@ -7,6 +7,7 @@ import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.TopicId;
 import java.util.List;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
@@ -22,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tools send all the settings that they were shown to change one, also before the metadata version is raised. */
 final class DescribeConfigsHandlerTest {
+    private static final String NAME = "aged";
+
     private final ServedBroker broker = new ServedBroker();
 
     @AfterEach
@@ -32,6 +35,8 @@ final class DescribeConfigsHandlerTest {
     @ParameterizedTest
     @ValueSource(bytes = {KafkaProtocolConstants.TOPIC_CONFIG, KafkaProtocolConstants.GROUP_CONFIG})
     void describedConfigsAreAcceptedByAlterConfigsAtEachMetadataVersion(byte type) {
+        broker.useVersion(Feature.EXTENDED_SETTINGS.version());
+        broker.metadata().topic(new TopicId(9, 9), NAME, 1);
         for (int version = Feature.EXTENDED_SETTINGS.version(); version <= MetadataVersion.LATEST; version++) {
             broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(version));
             AlterConfigsRequestData request = new AlterConfigsRequestData().setValidateOnly(true);
@@ -48,12 +53,12 @@ final class DescribeConfigsHandlerTest {
     private AlterConfigsResource described(byte type) {
         DescribeConfigsResource named = new DescribeConfigsResource()
                 .setResourceType(type)
-                .setResourceName(ServedBroker.TOPIC)
+                .setResourceName(NAME)
                 .setConfigurationKeys(null);
         DescribeConfigsResponseData response = (DescribeConfigsResponseData)
                 broker.ask(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsRequestData().setResources(List.of(named)));
         AlterConfigsResource all =
-                new AlterConfigsResource().setResourceType(type).setResourceName(ServedBroker.TOPIC);
+                new AlterConfigsResource().setResourceType(type).setResourceName(NAME);
         response.results()
                 .getFirst()
                 .configs()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.ratis.MetadataRevision;
 import java.util.List;
@@ -34,7 +33,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,11 +43,6 @@ final class ManyTopicsTest {
             IntStream.range(0, 100).mapToObj(number -> "t" + number).toList();
 
     private final ServedBroker broker = new ServedBroker();
-
-    @BeforeEach
-    void upgrade() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-    }
 
     @AfterEach
     void stop() {

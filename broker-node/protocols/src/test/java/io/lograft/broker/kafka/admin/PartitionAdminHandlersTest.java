@@ -6,7 +6,6 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import java.util.List;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
@@ -59,7 +58,6 @@ final class PartitionAdminHandlersTest {
 
     @Test
     void neitherAnUnknownNorALiveBrokerIsUnregistered() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
 
         assertThat(List.of(9, OTHER))
                 .map(id -> (UnregisterBrokerResponseData)

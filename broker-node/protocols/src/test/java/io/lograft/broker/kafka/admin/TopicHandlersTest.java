@@ -6,7 +6,6 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.TopicId;
@@ -82,7 +81,6 @@ final class TopicHandlersTest {
     @Test
     void aReservedNameExistsForKafkasClients() {
         FuzzedMetadata metadata = broker.metadata();
-        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         new DynamicConfigService(metadata::submit)
                 .alter(
                         SettingsOwner.ALL_BROKERS,

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -63,6 +66,7 @@ final class ApiVersionsTest {
 
     @Test
     void transactionsAreAnnouncedAfterTheUpgradeWithAHigherEpoch() {
+        broker.useVersion(Feature.TRANSACTIONS.version() - 1);
         ApiVersionsResponseData answer = ask(null, -1);
 
         assertThat(answer.finalizedFeaturesEpoch()).isNotNegative();
@@ -71,7 +75,7 @@ final class ApiVersionsTest {
         assertThat(answer.supportedFeatures()).hasSize(2);
         assertThat(answer.apiKeys().find(ApiKeys.END_TXN.id)).isNull();
 
-        broker.allowTransactions();
+        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         ApiVersionsResponseData after = ask(null, -1);
 
         assertThat(after.finalizedFeaturesEpoch()).isGreaterThan(answer.finalizedFeaturesEpoch());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.TopicId;
@@ -24,7 +23,6 @@ final class CachedTopicTrackerTest {
 
     @BeforeEach
     void deleteAndCreateAgain() {
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         world.topic(deleted, "orders", 6);
         world.submit(new MetadataCommand.AlterTopic(
                 "orders", new TreeMap<>(Map.of("remote.storage.enable", "true")), new TreeSet<>(), false));

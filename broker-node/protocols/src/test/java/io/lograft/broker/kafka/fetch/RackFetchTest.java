@@ -20,7 +20,6 @@ import io.lograft.broker.replica.FollowerReadState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.BrokerId;
@@ -54,7 +53,6 @@ final class RackFetchTest {
 
     @BeforeEach
     void followUpToOffsetTwo() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(Feature.RACKS_AND_LOGGING.version()));
         broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(MAY_READ), List.of()));
         place(SELF, "here");
         place(OTHER, "there");

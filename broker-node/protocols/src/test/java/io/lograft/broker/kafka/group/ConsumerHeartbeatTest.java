@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataCommand;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -82,7 +80,6 @@ final class ConsumerHeartbeatTest {
 
     @Test
     void aGroupHasItsOwnHeartbeatIntervalUpToAThirdOfItsSession() {
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(Feature.EXTENDED_SETTINGS.version()));
         ConsumerGroupHeartbeatRequestData request = joining().setSubscribedTopicNames(List.of(ServedBroker.TOPIC));
         assertThat(ask(request).heartbeatIntervalMs()).isEqualTo(3_000);
         set("consumer.heartbeat.interval.ms", "7000");

@@ -11,6 +11,7 @@ import io.lograft.broker.kafka.transaction.TransactionRejectionReporter;
 import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TimestampRules;
+import io.lograft.metadata.command.Feature;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -78,6 +79,7 @@ final class ProducersTest {
 
     @Test
     void beforeTheUpgradeATransactionalProducerGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
+        broker.useVersion(Feature.TRANSACTIONS.version() - 1);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger(TransactionRejectionReporter.class);

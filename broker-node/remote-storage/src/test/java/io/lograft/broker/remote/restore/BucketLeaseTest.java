@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
@@ -10,7 +11,6 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.testing.Growth;
@@ -73,9 +73,8 @@ final class BucketLeaseTest {
 
     private AsyncObjectStore restore(String clusterId) {
         List<MetadataRecord> records = new ArrayList<>(copied.toRecords());
-        records.replaceAll(record -> record instanceof MetadataRecord.ClusterRecord
-                ? new MetadataRecord.ClusterRecord(clusterId, MetadataVersion.LATEST)
-                : record);
+        records.replaceAll(
+                record -> record instanceof MetadataRecord.ClusterRecord ? Founding.record(clusterId) : record);
         records.add(new MetadataRecord.OriginRecord("cluster", true, List.of(), 0));
         ClusterImage image = ClusterImage.empty().apply(1, records);
         return start(() -> image);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.BlockedUser;
+import io.lograft.broker.Founding;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.CleanupConfig;
@@ -28,7 +29,6 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
@@ -106,7 +106,7 @@ final class LostClusterTest {
 
         second.dropDisk();
         second.continueWith(List.of(
-                new MetadataRecord.ClusterRecord("second", MetadataVersion.LATEST),
+                Founding.record("second"),
                 second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
         second.store.objects.putAll(original.store.objects);
     }
@@ -319,7 +319,7 @@ final class LostClusterTest {
         second.write(5);
         second.dropDisk();
         second.continueWith(List.of(
-                new MetadataRecord.ClusterRecord("third", MetadataVersion.LATEST),
+                Founding.record("third"),
                 second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
 
         run(from(URL + "/cluster"));
@@ -390,7 +390,7 @@ final class LostClusterTest {
         TieredBroker registry = RestoreRig.tiered();
         registry.dropDisk();
         registry.continueWith(List.of(
-                new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
+                Founding.record("cluster"),
                 registry.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
         registry.submit(new MetadataCommand.CreateTopic(
                 new TopicId(8, 1),
@@ -800,7 +800,7 @@ final class LostClusterTest {
         ClusterImage lost = second.image();
         second.dropDisk();
         second.continueWith(List.of(
-                new MetadataRecord.ClusterRecord("third", MetadataVersion.LATEST),
+                Founding.record("third"),
                 lost.broker(RestoreRig.SELF).orElseThrow().toRecord()));
 
         run(from(URL + "/second"));

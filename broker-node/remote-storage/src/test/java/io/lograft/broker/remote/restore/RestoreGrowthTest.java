@@ -6,6 +6,7 @@ import static io.lograft.broker.remote.TieredBroker.range;
 import static io.lograft.broker.remote.restore.RestoreRig.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.OldTieredHistory;
@@ -14,9 +15,7 @@ import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.util.ArrayDeque;
@@ -56,7 +55,7 @@ final class RestoreGrowthTest {
             second.dropDisk();
         }
         second.continueWith(List.of(
-                new MetadataRecord.ClusterRecord(clusterId, MetadataVersion.LATEST),
+                Founding.record(clusterId),
                 second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
         second.store.calls.clear();
     }

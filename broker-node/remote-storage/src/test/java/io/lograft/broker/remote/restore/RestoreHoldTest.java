@@ -5,6 +5,7 @@ import static io.lograft.broker.remote.TieredBroker.range;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.remote.TieredBroker;
@@ -25,8 +26,6 @@ import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
@@ -155,7 +154,7 @@ final class RestoreHoldTest {
         fresh.clockAheadMs = lost.broker.wallMs() - fresh.wallMs();
         fresh.dropDisk();
         fresh.continueWith(List.of(
-                new MetadataRecord.ClusterRecord(lost.broker.image().clusterId() + "2", MetadataVersion.LATEST),
+                Founding.record(lost.broker.image().clusterId() + "2"),
                 fresh.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
         fresh.cleanUpBy(cleanup);
         fresh.store.objects.putAll(lost.broker.store.objects);

@@ -2,6 +2,7 @@ package io.lograft.broker.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.Founding;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
@@ -37,7 +38,7 @@ final class BrokerSessionCoreTest {
 
     @BeforeEach
     void registerOnce() {
-        carryOut(new MetadataCommand.FormCluster("cluster", 1));
+        Founding.commands("cluster").forEach(this::carryOut);
         on(CONTROLLER);
         acceptRegistration();
     }

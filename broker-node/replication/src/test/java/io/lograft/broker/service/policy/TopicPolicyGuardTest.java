@@ -360,7 +360,7 @@ final class TopicPolicyGuardTest {
                 THIRD, new UUID(0, 3), "", new BrokerAddress("host-3", 7400, ""), List.of(), true));
         made.submit(new MetadataCommand.UnfenceBroker(
                 made.image().brokers().get(THIRD).ref(), List.of()));
-        made.submit(new MetadataCommand.RaiseMetadataVersion(version));
+        made.useVersion(version);
         return made;
     }
 
