@@ -29,11 +29,20 @@ import org.junit.jupiter.api.Assumptions;
  *       0.6.0 on, it also has a topic with {@code flush.mode=quorum} and a limit that was changed at run time. From 0.7.0
  *       on, it also applies a file with a topic and a queue
  *   <li>from 0.7.0 on, {@code team.yaml}: a file for {@code apply}, whose topic and queue the data lack
+ *   <li>of 0.5.0 and 0.8.0, {@code voters.tar.gz}: three voters of which one lags, made by {@link StoredVoters}
  * </ul>
  */
 public record Release(String version) {
     private static final Path DIRECTORY = Shell.ROOT.resolve("it-tests/src/test/released");
     private static final Duration BUILD_MAX = Duration.ofMinutes(30);
+
+    /** The data grow old in the repository. With these settings nothing of them goes, or is closed and compacted, for its age. */
+    static final List<String> KEEPING_OLD_DATA = List.of(
+            "log.retention.ms=-1",
+            "log.roll.ms=3000000000000",
+            "offsets.retention.minutes=2000000000",
+            "producer.id.expiration.ms=3000000000000",
+            "transactional.id.expiration.ms=-1");
 
     /** The exit status of {@code build-release} in a checkout that lacks the commit. */
     private static final int NO_HISTORY = 3;

@@ -55,14 +55,6 @@ class ReleasedVersionTest {
     private static final Set<String> PLACES =
             Set.of("broker.id", "listeners", "advertised.address", "log.dirs", "metadata.dir", "metadata.voters");
 
-    /** The data grow old in the repository; nothing of them may go, or be closed and compacted, for its age. */
-    private static final List<String> KEPT = List.of(
-            "log.retention.ms=-1",
-            "log.roll.ms=3000000000000",
-            "offsets.retention.minutes=2000000000",
-            "producer.id.expiration.ms=3000000000000",
-            "transactional.id.expiration.ms=-1");
-
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
 
     /** By command. Most commands are in every release, and each call for help builds the whole command line. */
@@ -306,7 +298,7 @@ class ReleasedVersionTest {
                 "tar", "-xzf", release.file("data.tar.gz").toString(), "-C", home.toString(), "--strip-components=1");
         List<String> settings = new ArrayList<>(release.lines("settings.txt"));
         settings.removeIf(line -> line.endsWith("=") || PLACES.contains(line.substring(0, line.indexOf('='))));
-        settings.addAll(KEPT);
+        settings.addAll(Release.KEEPING_OLD_DATA);
         if (release.speaksKafka()) {
             new Operator(broker)
                     .runs(
