@@ -67,10 +67,8 @@ class ReleasedVersionTest {
     @TempDir
     Path directory;
 
-    /** The gate opens the data of the first release and of the last two. */
     static List<Release> releasesToOpen() {
-        List<Release> all = Release.all();
-        return TestSize.of(List.of(all.getFirst(), Release.older().getLast(), all.getLast()), all);
+        return those(release -> true);
     }
 
     @ParameterizedTest
@@ -136,18 +134,19 @@ class ReleasedVersionTest {
         }
     }
 
-    /** The gate restores only from the newest backup or bucket. */
-    private static List<Release> toRestore(Predicate<Release> hasIt) {
+    /** Returns the releases that have it at the full size, and otherwise the last of them. */
+    private static List<Release> those(Predicate<Release> hasIt) {
         List<Release> all = Release.all().stream().filter(hasIt).toList();
         return TestSize.of(List.of(all.getLast()), all);
     }
 
     static List<Release> releasesWithBackups() {
-        return toRestore(Release::speaksKafka);
+        return those(Release::speaksKafka);
     }
 
     @ParameterizedTest
     @MethodSource("releasesWithBackups")
+    @Tag("long")
     void aMetadataBackupIsRestoredAndUpgraded(Release release) throws Exception {
         restoreMetadataBackup(release, ClusterProcesses.todaysClassPath());
     }
@@ -227,11 +226,12 @@ class ReleasedVersionTest {
     }
 
     static List<Release> releasesWithBuckets() {
-        return toRestore(Release::hasBucket);
+        return those(Release::hasBucket);
     }
 
     @ParameterizedTest
     @MethodSource("releasesWithBuckets")
+    @Tag("long")
     void aNewClusterIsRestoredFromTheBucket(Release release) throws Exception {
         broker.startSome(List.of(), directory, unpack(release));
         Files.move(broker.metadataDirectory(1), directory.resolve("lost-metadata"));
