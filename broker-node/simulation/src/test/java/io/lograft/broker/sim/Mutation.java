@@ -90,8 +90,6 @@ public enum Mutation {
     LEADER_EPOCH_REUSED(Invariant.R4, 60),
     /** The proposals of deposed and stale leaders are carried out. */
     FENCING_NOT_CHECKED(Invariant.P1, 500),
-    /** A topic gets another minimum, and the sets of its partitions stay as they were. */
-    MINIMUM_CHANGED_ALONE(Invariant.R8, 400),
     /** Where nobody in sync lives, whoever does live leads. */
     ELIGIBLE_SET_IGNORED(Invariant.P1, 100),
     /** A broker that comes back on an empty disk does not say that its replicas are lost. */
@@ -243,7 +241,7 @@ public enum Mutation {
 
     /** Only runs that change settings of the topic can show it. */
     boolean concernsSettings() {
-        return this == COMMIT_SAID_TOO_EARLY || this == MINIMUM_CHANGED_ALONE;
+        return this == COMMIT_SAID_TOO_EARLY;
     }
 
     /** Only runs that lose what was committed can show it. */

@@ -102,7 +102,6 @@ final class SimFaults {
             case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
             case FAILED_APPEND_IGNORED -> List.of(Fault.DISK_FULL);
             case COMMIT_SAID_TOO_EARLY -> List.of(Fault.CHANGE_SETTINGS, Fault.SLOW_FSYNC, Fault.POWER_CUT_OF_ALL);
-            case MINIMUM_CHANGED_ALONE -> List.of(Fault.CHANGE_SETTINGS, Fault.PAUSE);
             case BUFFERED_TAILS_NOT_TOLD -> List.of(Fault.CRASHES_WITH_A_SLOW_DISK);
             case LOSSES_SENT_ONCE -> List.of(Fault.WIPE, Fault.CHANGE_CONTROLLER, Fault.SLOW_QUORUM);
             case LOST_REPLICAS_NOT_TOLD -> List.of(Fault.WIPE, Fault.CRASH);

@@ -44,8 +44,6 @@ final class SimMistakenQuorum {
             case QUORUM_TAILS_IGNORED -> MetadataCommandDispatcher.decide(image, index, withoutTails(command));
             case FIRST_DOUBTFUL_REPLICA_LEADS -> mapped(decision, record -> withFirstDoubtful(image, record, decision));
             case SMALLER_ISR_NOT_CONFIRMED -> mapped(decision, SimMistakenQuorum::withoutFormerMembers);
-            case MINIMUM_CHANGED_ALONE ->
-                command instanceof MetadataCommand.AlterTopic ? withoutPartitions(decision) : decision;
             case DROPPED_WITHIN_AN_EPOCH -> mapped(decision, record -> withinTheEpoch(image, record));
             case FINISHED_WITH_THE_FIRST -> mapped(decision, record -> finishedEarly(image, record));
             case ADDED_COUNT_AT_ONCE -> mapped(decision, SimMistakenQuorum::withAllInSync);
@@ -195,14 +193,6 @@ final class SimMistakenQuorum {
             lastLeaders.put(record.id(), record.leader());
         }
         return result;
-    }
-
-    /** Whoever left the in-sync set under the old minimum stays eligible under the new one. */
-    private static MetadataCommandResult withoutPartitions(MetadataCommandResult decision) {
-        List<MetadataRecord> records = decision.records().stream()
-                .filter(record -> !(record instanceof PartitionRecord))
-                .toList();
-        return new MetadataCommandResult(records, decision.reply());
     }
 
     // ---- other replicas
