@@ -117,10 +117,10 @@ class FirstBuildTest {
 
     @Test
     void mavenAloneSaysWhichJdkToInstall() throws Exception {
-        Shell.Result result = Shell.inRoot().run(TIMEOUT, "mvn", "-B", "-o", "-N", "validate", "-Djdk.range=[99,100)");
+        Shell.Result result = Shell.inRoot().run(TIMEOUT, "mvn", "-B", "-o", "-N", "validate", "-Djava.version=25.0.2");
 
         assertThat(result.out().lines())
-                .anyMatch(line -> line.startsWith("[ERROR]") && line.contains("install openjdk-25-jdk-headless"));
+                .anyMatch(line -> line.startsWith("[ERROR]") && line.contains("needs JDK 25.0.3 or later"));
     }
 
     @Test

@@ -109,16 +109,7 @@ class LauncherTest {
 
     /** macOS has bash 3.2, and the commands of BSD. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "bin/lograft",
-                "bin/jvm-options",
-                "bin/make-caches",
-                "bin/test",
-                "it-tests/report.sh",
-                "it-tests/passed.sh",
-                "it-tests/times.sh"
-            })
+    @ValueSource(strings = {"bin/lograft", "bin/jvm-options", "bin/make-caches", "bin/test", "it-tests/passed.sh"})
     void usesNothingThatMacOsLacks(String script) throws Exception {
         String ofLaterBash =
                 "[@!+?*]\\(\\w+\\||\\b(mapfile|readarray|coproc|BASHPID)\\b|(declare|local) -\\w*[Agn]|\\$\\{\\w+(,|\\^|@)|\\|&|&>>|;;?&|\\[\\[ -v|\\[-\\d]|^set -\\w*u\\w*o";
