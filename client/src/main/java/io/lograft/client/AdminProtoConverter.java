@@ -258,7 +258,9 @@ final class AdminProtoConverter {
         if (results.isEmpty()) {
             return new io.lograft.model.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
         }
-        return results.get(0).hasFailure() ? ErrorCodes.read(results.get(0).getFailure()) : null;
+        return results.getFirst().hasFailure()
+                ? ErrorCodes.read(results.getFirst().getFailure())
+                : null;
     }
 
     static CreateTopicsRequest creation(NewTopic topic) {

@@ -28,7 +28,7 @@ public record ClusterHistory(
      * The time series of one metric on one broker.
      *
      * <pre>{@code
-     * float newest = series.values().get(series.values().size() - 1);
+     * float newest = series.values().getLast();
      * }</pre>
      *
      * @param measure {@code produced_records}, {@code produced_bytes} or {@code fetched_bytes} per second;

@@ -155,7 +155,7 @@ public final class ClusterProbe implements AutoCloseable {
                     any -> true,
                     TIMEOUT.toMillis());
             if (reply.failure() == null) {
-                ServerAddress advertised = addresses.get(addresses.size() - 1);
+                ServerAddress advertised = addresses.getLast();
                 DescribeRestListenerResponse listeners = reply.response();
                 return new Entry(
                         address.toString(),

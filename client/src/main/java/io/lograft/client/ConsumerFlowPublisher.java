@@ -33,9 +33,7 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
             return;
         }
         subscriber.onSubscribe(subscription);
-        Thread thread = new Thread(subscription::run, "lograft-publisher");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("lograft-publisher").start(subscription::run);
     }
 
     /** The subscriber's demand. */

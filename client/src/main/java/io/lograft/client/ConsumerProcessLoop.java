@@ -76,8 +76,8 @@ final class ConsumerProcessLoop {
                 assigned,
                 1,
                 false,
-                records -> handler.handle(records.get(0)),
-                records -> consumer.telemetry().startProcessSpan(records.get(0)));
+                records -> handler.handle(records.getFirst()),
+                records -> consumer.telemetry().startProcessSpan(records.getFirst()));
     }
 
     static ConsumerProcessLoop ofBatches(

@@ -219,25 +219,28 @@ final class ConsumerRebalanceHandler {
     private void takeSteps() {
         ConsumerAssignmentChange step;
         while ((step = runtime.steps().poll()) != null) {
-            if (step instanceof ConsumerAssignmentChange.Assigned assigned) {
-                observe(RebalanceKind.ASSIGNED);
-                assign(assigned.partitions());
-            } else if (step instanceof ConsumerAssignmentChange.Revoked revoked) {
-                observe(RebalanceKind.REVOKED);
-                try {
-                    revoke(revoked.partitions(), requestTimeoutMs);
-                } finally {
-                    runtime.acknowledgeRevocation(revoked);
+            switch (step) {
+                case ConsumerAssignmentChange.Assigned assigned -> {
+                    observe(RebalanceKind.ASSIGNED);
+                    assign(assigned.partitions());
                 }
-            } else if (step instanceof ConsumerAssignmentChange.Lost lost) {
-                observe(RebalanceKind.LOST);
-                try {
-                    lose(lost.partitions());
-                } finally {
-                    runtime.acknowledgeLoss(lost);
+                case ConsumerAssignmentChange.Revoked revoked -> {
+                    observe(RebalanceKind.REVOKED);
+                    try {
+                        revoke(revoked.partitions(), requestTimeoutMs);
+                    } finally {
+                        runtime.acknowledgeRevocation(revoked);
+                    }
                 }
-            } else if (step instanceof ConsumerAssignmentChange.Failed failed) {
-                failure = failed.failure();
+                case ConsumerAssignmentChange.Lost lost -> {
+                    observe(RebalanceKind.LOST);
+                    try {
+                        lose(lost.partitions());
+                    } finally {
+                        runtime.acknowledgeLoss(lost);
+                    }
+                }
+                case ConsumerAssignmentChange.Failed failed -> failure = failed.failure();
             }
         }
     }
@@ -349,7 +352,7 @@ final class ConsumerRebalanceHandler {
     private void commitPositions(Set<TopicPartition> partitions, long timeoutMs) {
         if (session.isInLoop()) {
             // A callback is closing the consumer. This thread sends the commit, so it cannot wait for it.
-            var unused = commit(changedPositions(partitions), timeoutMs);
+            var _ = commit(changedPositions(partitions), timeoutMs);
             return;
         }
         awaitAutoCommit();

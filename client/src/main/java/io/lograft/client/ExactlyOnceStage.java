@@ -216,7 +216,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
 
     private void pause(long delayMs) {
         try {
-            var unused = stopped.await(delayMs, TimeUnit.MILLISECONDS);
+            var _ = stopped.await(delayMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -193,7 +193,7 @@ public final class MirrorAdmin {
     /** Describes a mirror. Throws with UNKNOWN_MIRROR if it does not exist. */
     public MirrorDescription describe(String name) {
         checkNamed(name);
-        return described(name).get(0);
+        return described(name).getFirst();
     }
 
     private static void checkNamed(String name) {

@@ -81,7 +81,7 @@ final class OpenTelemetryClientTracer implements ClientTracer {
     }
 
     private SpanBuilder batchBuilder(List<Received> records) {
-        Received first = records.get(0);
+        Received first = records.getFirst();
         String topic = first.partition().topic();
         boolean isOneTopic =
                 records.stream().allMatch(record -> record.partition().topic().equals(topic));
@@ -168,7 +168,7 @@ final class OpenTelemetryClientTracer implements ClientTracer {
     }
 
     private void runGuarded(Runnable step) {
-        var unused = guarded(
+        var _ = guarded(
                 () -> {
                     step.run();
                     return true;

@@ -42,7 +42,10 @@ final class ProducerExitFlusher {
 
     private static synchronized void add(Producer producer) {
         if (hook == null) {
-            Thread thread = new Thread(null, ProducerExitFlusher::flushAll, "lograft-exit", 0, false);
+            Thread thread = Thread.ofPlatform()
+                    .name("lograft-exit")
+                    .inheritInheritableThreadLocals(false)
+                    .unstarted(ProducerExitFlusher::flushAll);
             try {
                 Runtime.getRuntime().addShutdownHook(thread);
             } catch (IllegalStateException alreadyExiting) {

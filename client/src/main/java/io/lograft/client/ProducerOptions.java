@@ -272,8 +272,8 @@ public record ProducerOptions(
 
         /** Text compresses to about a quarter, and each batch costs the brokers a round of fsyncs. */
         private int defaultBatchBytes() {
-            long largest = compression == Compression.NONE ? BATCH_BYTES : 4 * BATCH_BYTES;
-            return (int) Math.max(BATCH_BYTES, Math.min(largest, bufferBytes / 64));
+            int largest = compression == Compression.NONE ? BATCH_BYTES : 4 * BATCH_BYTES;
+            return Math.clamp(bufferBytes / 64, BATCH_BYTES, largest);
         }
 
         public ProducerOptions build() {

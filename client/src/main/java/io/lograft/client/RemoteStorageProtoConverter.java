@@ -61,8 +61,8 @@ final class RemoteStorageProtoConverter {
 
     private static StorageStatus.Topic topic(List<StoredPartition> partitions) {
         return new StorageStatus.Topic(
-                partitions.get(0).getTopic(),
-                partitions.get(0).getUploads(),
+                partitions.getFirst().getTopic(),
+                partitions.getFirst().getUploads(),
                 partitions.stream().map(RemoteStorageProtoConverter::partition).toList());
     }
 

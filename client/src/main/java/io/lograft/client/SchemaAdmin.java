@@ -236,7 +236,7 @@ public final class SchemaAdmin {
 
     private int latest(String subject, Deletion deletion) {
         List<SchemaVersion> all = versions(subject, deletion == Deletion.SOFT ? Listing.LIVE : Listing.WITH_DELETED);
-        return all.get(all.size() - 1).version();
+        return all.getLast().version();
     }
 
     private List<Integer> delete(String subject, int version, Deletion deletion) {

@@ -67,7 +67,7 @@ interface SendResultNotifier extends ProducedRecordCallback {
         /** Makes the handler that has sent the record wait for the callback. A failure is the callback's to handle. */
         void trackInHandler(Producer producer) {
             if (called != null) {
-                var unused = producer.trackInHandler(called);
+                var _ = producer.trackInHandler(called);
             }
         }
 

@@ -13,7 +13,7 @@ import java.util.function.Function;
  * Admin API that describes, checks and verifies the remote storage of tiered topics.
  *
  * <pre>{@code
- * StorageStatus.Topic orders = cluster.admin().storage().status("orders").topics().get(0);
+ * StorageStatus.Topic orders = cluster.admin().storage().status("orders").topics().getFirst();
  * orders.partitions().forEach(partition -> System.out.println("uploaded up to " + partition.remote().end()));
  * }</pre>
  *

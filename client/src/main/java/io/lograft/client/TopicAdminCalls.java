@@ -221,7 +221,7 @@ final class TopicAdminCalls {
 
     CompletableFuture<TopicDescription> describeTopic(String name) {
         DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
-        return describe(question.addNames(name).setIncludeLogState(true)).thenApply(topics -> topics.get(0));
+        return describe(question.addNames(name).setIncludeLogState(true)).thenApply(topics -> topics.getFirst());
     }
 
     CompletableFuture<List<TopicDescription>> describeTopics(Collection<String> names) {

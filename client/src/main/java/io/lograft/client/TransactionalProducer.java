@@ -73,7 +73,7 @@ public final class TransactionalProducer implements AutoCloseable {
         if (session.isInLoop()) {
             throw new IllegalStateException("a callback must not wait for a transaction coordinator");
         }
-        this.transactionTimeoutMs = (int) Math.max(0, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+        this.transactionTimeoutMs = Math.clamp(timeout.toMillis(), 0, Integer.MAX_VALUE);
         this.requestTimeoutMs = requestTimeoutMs;
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.calls = new TransactionCalls(

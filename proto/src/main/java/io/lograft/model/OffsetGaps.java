@@ -28,7 +28,7 @@ public record OffsetGaps(List<Long> bounds) {
 
     /** Returns the end of the last gap, below which no new record is written. */
     public long floor() {
-        return bounds.isEmpty() ? 0 : bounds.get(bounds.size() - 1);
+        return bounds.isEmpty() ? 0 : bounds.getLast();
     }
 
     /** Returns the three newest gaps after the partition has lost its records from an offset on. */

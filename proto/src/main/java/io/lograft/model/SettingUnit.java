@@ -62,7 +62,7 @@ public enum SettingUnit {
     /** Returns the unit that a setting's name implies. */
     public static SettingUnit of(String setting) {
         List<String> words = Arrays.asList(setting.split("\\.", -1));
-        return switch (words.get(words.size() - 1)) {
+        return switch (words.getLast()) {
             case "ms" -> MILLISECONDS;
             case "seconds" -> SECONDS;
             case "minutes" -> MINUTES;

@@ -35,33 +35,33 @@ public final class AccessItems {
 
     public static AccessItem item(AccessEntry entry) {
         AccessItem.Builder item = AccessItem.newBuilder();
-        if (entry instanceof AccessRule rule) {
-            item.getRuleBuilder()
-                    .setPrincipal(rule.principal())
-                    .setHost(rule.host())
-                    .setOperation(rule.operation().name())
-                    .setResourceType(rule.resource().type().name())
-                    .setResourceName(rule.resource().name())
-                    .setPrefix(rule.isPrefix())
-                    .setDeny(rule.isDeny());
-        } else if (entry instanceof StoredPassword password) {
-            item.getPasswordBuilder()
-                    .setUser(password.user())
-                    .setHash(password.scram().name())
-                    .setIterations(password.iterations())
-                    .setSalt(bytes(password.salt()))
-                    .setStoredKey(bytes(password.storedKey()))
-                    .setServerKey(bytes(password.serverKey()));
-        } else if (entry instanceof RoleMember member) {
-            item.getMemberBuilder().setRole(member.role()).setUser(member.user());
-        } else if (entry instanceof Quota quota) {
-            item.getQuotaBuilder()
-                    .setUser(quota.owner().user())
-                    .setClientId(quota.owner().clientId())
-                    .setKind(quota.kind().name())
-                    .setValue(quota.value());
-        } else {
-            item.setBlockedUser(((BlockedUser) entry).user());
+        switch (entry) {
+            case AccessRule rule ->
+                item.getRuleBuilder()
+                        .setPrincipal(rule.principal())
+                        .setHost(rule.host())
+                        .setOperation(rule.operation().name())
+                        .setResourceType(rule.resource().type().name())
+                        .setResourceName(rule.resource().name())
+                        .setPrefix(rule.isPrefix())
+                        .setDeny(rule.isDeny());
+            case StoredPassword password ->
+                item.getPasswordBuilder()
+                        .setUser(password.user())
+                        .setHash(password.scram().name())
+                        .setIterations(password.iterations())
+                        .setSalt(bytes(password.salt()))
+                        .setStoredKey(bytes(password.storedKey()))
+                        .setServerKey(bytes(password.serverKey()));
+            case RoleMember member ->
+                item.getMemberBuilder().setRole(member.role()).setUser(member.user());
+            case Quota quota ->
+                item.getQuotaBuilder()
+                        .setUser(quota.owner().user())
+                        .setClientId(quota.owner().clientId())
+                        .setKind(quota.kind().name())
+                        .setValue(quota.value());
+            case BlockedUser blocked -> item.setBlockedUser(blocked.user());
         }
         return item.build();
     }

@@ -38,7 +38,7 @@ final class GroupAdminProtoConverter {
         if (groups.isEmpty()) {
             return new Failure(ErrorCode.INTERNAL, "the coordinator sent an empty response");
         }
-        return groups.get(0).hasFailure() ? failure(groups.get(0).getFailure(), "") : null;
+        return groups.getFirst().hasFailure() ? failure(groups.getFirst().getFailure(), "") : null;
     }
 
     /** Returns the first error of an offset commit, or null on success. */

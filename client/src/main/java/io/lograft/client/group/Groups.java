@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
  * Groups groups = cluster.admin().groups();
  * groups.describe("billing").partitions().forEach(System.out::println);
  * List<OffsetMove> moves = groups.plan("billing", OffsetTarget.earliest(), groups.committed("billing").keySet());
- * groups.alter("billing", Map.of(moves.get(0).topicPartition(), moves.get(0).after()));
+ * groups.alter("billing", Map.of(moves.getFirst().topicPartition(), moves.getFirst().after()));
  * }</pre>
  *
  * <p>Thread-safe and stateless; it need not be closed. Blocking methods throw {@link LograftException}, and futures

@@ -144,7 +144,7 @@ public final class QueueConsumer implements AutoCloseable {
             throw new IllegalArgumentException("recordsMax " + recordsMax + " is not positive");
         }
         try {
-            return take(recordsMax, Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(timeout), WAIT_MS_MAX)));
+            return take(recordsMax, Math.clamp(TimeUnit.MILLISECONDS.convert(timeout), 0, WAIT_MS_MAX));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();

@@ -92,10 +92,9 @@ final class QueueConsumerHandlerThreads {
 
     void start(int count) {
         runningCount.set(count);
+        Thread.Builder builder = Thread.ofPlatform().daemon().name("lograft-queue-" + queue + "-", 0);
         for (int number = 0; number < count; number++) {
-            Thread thread = new Thread(this::run, "lograft-queue-" + queue + "-" + number);
-            thread.setDaemon(true);
-            threads.add(thread);
+            threads.add(builder.unstarted(this::run));
         }
         threads.forEach(Thread::start);
     }

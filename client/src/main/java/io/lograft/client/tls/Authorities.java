@@ -117,8 +117,8 @@ public final class Authorities {
         Certificates.checkDates(chain, Instant.now());
         String why = namedBy(chain).isEmpty()
                 ? " is from a CA that is not trusted here, "
-                        + chain.get(chain.size() - 1).getIssuerX500Principal().getName()
+                        + chain.getLast().getIssuerX500Principal().getName()
                 : " is refused: " + refused.getMessage();
-        return new CertificateException(Certificates.title(chain.get(0)) + why, refused);
+        return new CertificateException(Certificates.title(chain.getFirst()) + why, refused);
     }
 }

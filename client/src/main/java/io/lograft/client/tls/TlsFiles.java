@@ -26,7 +26,7 @@ public final class TlsFiles {
     /** A private key with its certificate, followed by any intermediate certificates. */
     public record Own(List<X509Certificate> chain, PrivateKey key) {
         public X509Certificate certificate() {
-            return chain.get(0);
+            return chain.getFirst();
         }
 
         @Override
@@ -99,6 +99,6 @@ public final class TlsFiles {
     /** Reads a certificate chain and its private key. */
     public static Own read(Path certificate, Path key) throws IOException {
         List<X509Certificate> chain = Pem.certificates(certificate);
-        return new Own(chain, Pem.key(key, chain.get(0)));
+        return new Own(chain, Pem.key(key, chain.getFirst()));
     }
 }

@@ -207,11 +207,11 @@ public final class ClientConnectionPool {
         boolean isAlive = broker == null || !broker.isFenced();
         if (isAlive && !connected.isEmpty()) {
             CallTarget anyBroker = new CallTarget(view.clusterId(), CallTarget.ANY_BROKER);
-            return connected.get(0).newCall(anyBroker, relayed(brokerId, method), options);
+            return connected.getFirst().newCall(anyBroker, relayed(brokerId, method), options);
         }
 
         // No route is known to work. The failure of this call tells the caller why.
-        return connection(addresses.isEmpty() ? bootstrap.get(0) : addresses.get(0))
+        return connection(addresses.isEmpty() ? bootstrap.getFirst() : addresses.getFirst())
                 .newCall(target, method, options);
     }
 

@@ -36,9 +36,11 @@ final class ClientLoopExitWatcher {
     }
 
     private static Thread thread(Runnable task) {
-        Thread thread = new Thread(null, task, "lograft-exit-watcher", 0, false);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform()
+                .daemon()
+                .name("lograft-exit-watcher")
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
     }
 
     /** Watches this thread, and returns it. */

@@ -398,27 +398,28 @@ public final class ConsumerRuntime {
     }
 
     private void execute(PartitionState state, PartitionFetcherEffect effect, long nowMs) {
-        if (effect instanceof PartitionFetcherEffect.Assign assign) {
-            stream(assign.broker()).next().addAssign(position(state, assign));
-        } else if (effect instanceof PartitionFetcherEffect.Unassign unassign
-                && streams.containsKey(unassign.broker())) {
-            streams.get(unassign.broker())
-                    .next()
-                    .addRemove(FetchRemoval.newBuilder()
-                            .setTopicId(WireBytes.topicId(state.incarnation.id()))
-                            .setPartition(state.partition.partition()));
-            streams.get(unassign.broker()).flush(); // An assignment that follows must not be overtaken by it.
-        } else if (effect instanceof PartitionFetcherEffect.LookUp lookUp) {
-            lookUp(state, lookUp);
-        } else if (effect instanceof PartitionFetcherEffect.Positioned positioned) {
-            chunks.add(new FetchedChunk(state.partition, state.generation, null, -1, positioned.offset(), null));
-            state.reportPosition(positioned.offset());
-        } else if (effect instanceof PartitionFetcherEffect.Report report) {
-            report(state, report.failure());
-        } else if (effect instanceof PartitionFetcherEffect.WakeAt wakeAt) {
-            loop.schedule(() -> wake(state), Math.max(1, wakeAt.timeMs() - nowMs));
-        } else if (effect instanceof PartitionFetcherEffect.SuspectBroker) {
-            metadata.suspectStale();
+        switch (effect) {
+            case PartitionFetcherEffect.Assign assign ->
+                stream(assign.broker()).next().addAssign(position(state, assign));
+            case PartitionFetcherEffect.Unassign(int broker) -> {
+                if (streams.containsKey(broker)) {
+                    streams.get(broker)
+                            .next()
+                            .addRemove(FetchRemoval.newBuilder()
+                                    .setTopicId(WireBytes.topicId(state.incarnation.id()))
+                                    .setPartition(state.partition.partition()));
+                    streams.get(broker).flush(); // An assignment that follows must not be overtaken by it.
+                }
+            }
+            case PartitionFetcherEffect.LookUp lookUp -> lookUp(state, lookUp);
+            case PartitionFetcherEffect.Positioned(long offset) -> {
+                chunks.add(new FetchedChunk(state.partition, state.generation, null, -1, offset, null));
+                state.reportPosition(offset);
+            }
+            case PartitionFetcherEffect.Report(Failure failure) -> report(state, failure);
+            case PartitionFetcherEffect.WakeAt(long timeMs) ->
+                loop.schedule(() -> wake(state), Math.max(1, timeMs - nowMs));
+            case PartitionFetcherEffect.SuspectBroker _ -> metadata.suspectStale();
         }
     }
 

@@ -136,18 +136,14 @@ public final class ListOffsetsClient {
                         WireBytes.topicId(view.topics().get(partition.topic()).id()))
                 .setPartition(partition.partition())
                 .setCurrentLeaderEpoch(view.partition(partition).leaderEpoch());
-        if (spec instanceof AtOrAfter atOrAfter) {
-            query.setAtOrAfterMs(atOrAfter.timeMs()).setIsolation(WireIsolation.message(atOrAfter.isolation()));
-        } else if (spec instanceof AgeOf ageOf) {
-            query.setAgeOfOffset(ageOf.offset());
-        } else if (spec instanceof LastOf lastOf) {
-            query.setLastOfProducer(lastOf.producerName());
-        } else if (spec instanceof MaxTimestamp) {
-            query.setMaxTimestamp(true);
-        } else if (spec instanceof Latest latest) {
-            query.setLatest(true).setIsolation(WireIsolation.message(latest.isolation()));
-        } else {
-            query.setEarliest(true);
+        switch (spec) {
+            case AtOrAfter(long timeMs, Isolation isolation) ->
+                query.setAtOrAfterMs(timeMs).setIsolation(WireIsolation.message(isolation));
+            case AgeOf(long offset) -> query.setAgeOfOffset(offset);
+            case LastOf(String producerName) -> query.setLastOfProducer(producerName);
+            case MaxTimestamp _ -> query.setMaxTimestamp(true);
+            case Latest(Isolation isolation) -> query.setLatest(true).setIsolation(WireIsolation.message(isolation));
+            case Earliest _ -> query.setEarliest(true);
         }
         return query.build();
     }

@@ -319,7 +319,7 @@ public final class ProducerRuntime {
      * has the batches, so this waits for it. The timeout is clamped to between 2 and 30 s.
      */
     public CompletableFuture<Void> close(long timeoutMs) {
-        long finishMs = Math.max(FINISH_MS_MIN, Math.min(timeoutMs, FINISH_MS_MAX));
+        long finishMs = Math.clamp(timeoutMs, FINISH_MS_MIN, FINISH_MS_MAX);
         loop.execute(() -> onClose(finishMs));
         return loop.orAtEnd(ended, null);
     }
@@ -527,43 +527,46 @@ public final class ProducerRuntime {
 
     /** Carries out an effect; true if it ended a batch. */
     private boolean execute(ProducerPartitionWriter lane, PartitionSenderEffect effect, long nowMs) {
-        if (effect instanceof PartitionSenderEffect.Send send) {
-            if (transaction != null) {
-                transactionTopics.putIfAbsent(lane.topicId(), lane.incarnation());
+        switch (effect) {
+            case PartitionSenderEffect.Send send -> {
+                if (transaction != null) {
+                    transactionTopics.putIfAbsent(lane.topicId(), lane.incarnation());
+                }
+                stream(send.broker()).add(lane, send.batch(), send.leaderEpoch());
             }
-            stream(send.broker()).add(lane, send.batch(), send.leaderEpoch());
-        } else if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
-            ProducerBatch batch = acknowledge.batch();
-            observers.notifyEach(observer -> observer.batchAcknowledged(
-                    lane.partition().topic(),
-                    batch.recordCount(),
-                    batch.bytes().length,
-                    Math.max(0, nowMs - batch.createdMs())));
-            // This comes first, so that a thread woken by the outcome finds the partition idle.
-            done(lane, batch);
-            batch.acknowledge(acknowledge.ack());
-            return true;
-        } else if (effect instanceof PartitionSenderEffect.Fail fail) {
-            if (lane.stoppedBy == null
-                    && NamedProducerFailureTracker.blocksLaterRecords(
-                            fail.failure().code())) {
-                lane.stoppedBy = fail.failure();
+            case PartitionSenderEffect.Acknowledge(ProducerBatch batch, ProducerBatchAck ack) -> {
+                observers.notifyEach(observer -> observer.batchAcknowledged(
+                        lane.partition().topic(),
+                        batch.recordCount(),
+                        batch.bytes().length,
+                        Math.max(0, nowMs - batch.createdMs())));
+                // This comes first, so that a thread woken by the outcome finds the partition idle.
+                done(lane, batch);
+                batch.acknowledge(ack);
+                return true;
             }
-            done(lane, fail.batch());
-            fail.batch().fail(fail.failure());
-            return true;
-        } else if (effect instanceof PartitionSenderEffect.RequestIdentity && transaction == null) {
-            // In a transaction, a partition gets its identity when it is registered.
-
-            loop.execute(() -> identities.request(lane));
-        } else if (effect instanceof PartitionSenderEffect.WakeAt wakeAt) {
-            loop.schedule(() -> onTimer(lane, wakeAt.timeMs()), Math.max(1, wakeAt.timeMs() - nowMs));
-        } else if (effect instanceof PartitionSenderEffect.Stop stop) {
-            lane.stop(stop.failure());
-            lane.stoppedBy = lane.stoppedBy == null ? stop.failure() : lane.stoppedBy;
-            loop.execute(() -> step(lane, PartitionSenderEvent.Wake.INSTANCE));
-        } else if (effect instanceof PartitionSenderEffect.SuspectBroker) {
-            metadata.suspectStale();
+            case PartitionSenderEffect.Fail(ProducerBatch batch, Failure failure) -> {
+                if (lane.stoppedBy == null && NamedProducerFailureTracker.blocksLaterRecords(failure.code())) {
+                    lane.stoppedBy = failure;
+                }
+                done(lane, batch);
+                batch.fail(failure);
+                return true;
+            }
+            case PartitionSenderEffect.RequestIdentity _ -> {
+                // In a transaction, a partition gets its identity when it is registered.
+                if (transaction == null) {
+                    loop.execute(() -> identities.request(lane));
+                }
+            }
+            case PartitionSenderEffect.WakeAt(long timeMs) ->
+                loop.schedule(() -> onTimer(lane, timeMs), Math.max(1, timeMs - nowMs));
+            case PartitionSenderEffect.Stop(Failure failure) -> {
+                lane.stop(failure);
+                lane.stoppedBy = lane.stoppedBy == null ? failure : lane.stoppedBy;
+                loop.execute(() -> step(lane, PartitionSenderEvent.Wake.INSTANCE));
+            }
+            case PartitionSenderEffect.SuspectBroker _ -> metadata.suspectStale();
         }
         return false;
     }

@@ -23,7 +23,7 @@ public record Decompressed(byte[] bytes, int size) {
      * @param packedBytes size of the compressed form, from which the first guess is made
      */
     public static Decompressed of(InputStream stream, int packedBytes, int bytesMax) throws IOException {
-        return read(stream, Math.max(FIRST_BYTES_MIN, Math.min(4L * packedBytes, FIRST_BYTES_MAX)), bytesMax);
+        return read(stream, Math.clamp(4L * packedBytes, FIRST_BYTES_MIN, FIRST_BYTES_MAX), bytesMax);
     }
 
     /** Reads a stream of known size into one array, and closes it. */

@@ -81,29 +81,26 @@ public final class PartitionFetcher {
 
     /** Handles an event, and adds the resulting actions to {@code effects}. */
     public void on(PartitionFetcherEvent event, long nowMs, List<PartitionFetcherEffect> effects) {
-        if (event instanceof PartitionFetcherEvent.LeaderIs leaderIs) {
-            onLeader(leaderIs, effects);
-        } else if (event instanceof PartitionFetcherEvent.Seek seek) {
-            readFailures.clear();
-            startAt(seek.offset(), seek.lastReadEpoch(), effects);
-        } else if (event instanceof PartitionFetcherEvent.SeekTo seekTo) {
-            lookUp(seekTo.place(), effects);
-        } else if (event instanceof PartitionFetcherEvent.Found found) {
-            onFound(found, effects);
-        } else if (event instanceof PartitionFetcherEvent.NotFound notFound && notFound.number() == number) {
-            onNotFound(notFound.failure());
-        } else if (event instanceof PartitionFetcherEvent.Fetched fetched) {
-            onFetched(fetched);
-        } else if (event instanceof PartitionFetcherEvent.Refused refused) {
-            onRefused(refused, nowMs, effects);
-        } else if (event instanceof PartitionFetcherEvent.StreamBroken broken) {
-            onStreamBroken(broken, nowMs, effects);
-        } else if (event instanceof PartitionFetcherEvent.Pause) {
-            stop(State.IDLE, effects);
-            readFailures.paused(nowMs);
-            wakeWhenFailureExpires(nowMs, effects);
-        } else if (event instanceof PartitionFetcherEvent.Resume resume) {
-            startAt(resume.offset(), lastReadEpoch, effects);
+        switch (event) {
+            case PartitionFetcherEvent.LeaderIs leaderIs -> onLeader(leaderIs, effects);
+            case PartitionFetcherEvent.Seek seek -> {
+                readFailures.clear();
+                startAt(seek.offset(), seek.lastReadEpoch(), effects);
+            }
+            case PartitionFetcherEvent.SeekTo seekTo -> lookUp(seekTo.place(), effects);
+            case PartitionFetcherEvent.Found found -> onFound(found, effects);
+            case PartitionFetcherEvent.NotFound notFound
+            when notFound.number() == number -> onNotFound(notFound.failure());
+            case PartitionFetcherEvent.Fetched fetched -> onFetched(fetched);
+            case PartitionFetcherEvent.Refused refused -> onRefused(refused, nowMs, effects);
+            case PartitionFetcherEvent.StreamBroken broken -> onStreamBroken(broken, nowMs, effects);
+            case PartitionFetcherEvent.Pause _ -> {
+                stop(State.IDLE, effects);
+                readFailures.paused(nowMs);
+                wakeWhenFailureExpires(nowMs, effects);
+            }
+            case PartitionFetcherEvent.Resume resume -> startAt(resume.offset(), lastReadEpoch, effects);
+            case PartitionFetcherEvent.NotFound _, PartitionFetcherEvent.Wake _ -> {}
         }
         checkInvariant(effects);
         assignIfPossible(nowMs, effects);

@@ -103,22 +103,19 @@ public final class ClassicMembership extends GroupMemberLifecycle {
 
     @Override
     void onProtocolEvent(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
-        if (event instanceof GroupMemberEvent.Joined joined) {
-            onJoined(joined, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Synced synced) {
-            onSynced(synced, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Accepted accepted) {
-            onAccepted(accepted, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Described described) {
-            onDescribed(described, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Refused refused) {
-            onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.RevocationCompleted completed) {
-            onRevocationCompleted(completed, nowMs);
-        } else if (event instanceof GroupMemberEvent.ViewChanged changed) {
-            view = changed.view();
-            assignKnown(effects);
-            rejoinIfOutdated(nowMs, effects);
+        switch (event) {
+            case GroupMemberEvent.Joined joined -> onJoined(joined, nowMs, effects);
+            case GroupMemberEvent.Synced synced -> onSynced(synced, nowMs, effects);
+            case GroupMemberEvent.Accepted accepted -> onAccepted(accepted, nowMs, effects);
+            case GroupMemberEvent.Described described -> onDescribed(described, nowMs, effects);
+            case GroupMemberEvent.Refused refused -> onRefused(refused, nowMs, effects);
+            case GroupMemberEvent.RevocationCompleted completed -> onRevocationCompleted(completed, nowMs);
+            case GroupMemberEvent.ViewChanged changed -> {
+                view = changed.view();
+                assignKnown(effects);
+                rejoinIfOutdated(nowMs, effects);
+            }
+            default -> {}
         }
     }
 

@@ -64,12 +64,11 @@ public final class ConsumerGroupMembership extends GroupMemberLifecycle {
 
     @Override
     void onProtocolEvent(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
-        if (event instanceof GroupMemberEvent.HeartbeatAccepted answered) {
-            onHeartbeatResponse(answered, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Refused refused) {
-            onRefused(refused, nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.RevocationCompleted completed) {
-            onRevocationCompleted(completed, nowMs);
+        switch (event) {
+            case GroupMemberEvent.HeartbeatAccepted answered -> onHeartbeatResponse(answered, nowMs, effects);
+            case GroupMemberEvent.Refused refused -> onRefused(refused, nowMs, effects);
+            case GroupMemberEvent.RevocationCompleted completed -> onRevocationCompleted(completed, nowMs);
+            default -> {}
         }
     }
 

@@ -72,13 +72,14 @@ final class ConsumerInitialOffsetCommitter {
         List<InitialOffsetCommitCore.Effect> effects = new ArrayList<>();
         event.accept(effects);
         for (InitialOffsetCommitCore.Effect effect : effects) {
-            if (effect instanceof InitialOffsetCommitCore.Effect.Commit commit) {
-                commits.add(
-                        commit.points(),
-                        port.nowMs() + COMMIT_MS,
-                        failure -> step(later -> core.committed(commit.points(), failure, port.nowMs(), later)));
-            } else if (effect instanceof InitialOffsetCommitCore.Effect.Proceed proceed) {
-                waiting.remove(proceed.number()).run();
+            switch (effect) {
+                case InitialOffsetCommitCore.Effect.Commit commit ->
+                    commits.add(
+                            commit.points(),
+                            port.nowMs() + COMMIT_MS,
+                            failure -> step(later -> core.committed(commit.points(), failure, port.nowMs(), later)));
+                case InitialOffsetCommitCore.Effect.Proceed proceed ->
+                    waiting.remove(proceed.number()).run();
             }
         }
         timer.arm(core.dueMs());

@@ -276,27 +276,26 @@ public final class GroupMemberDriver {
     }
 
     private void execute(GroupMemberEffect effect) {
-        if (effect instanceof GroupMemberEffect.Send send) {
-            port.heartbeat(membership.memberId(), send, send.maxWaitMs() + CALL_MS, this::step);
-        } else if (effect instanceof GroupMemberEffect.Call call) {
-            port.call(call, timeoutMs(call.call()), this::step);
-        } else if (effect instanceof GroupMemberEffect.Assign assign) {
-            commits.withdraw(assign.partitions());
-            pendingAssignments.add(assign.partitions());
-            fetchStarts();
-        } else if (effect instanceof GroupMemberEffect.Revoke revoke) {
-            revoke(revoke);
-        } else if (effect instanceof GroupMemberEffect.Lose lose) {
-            Set<PartitionId> known = pendingAssignments.lose(lose.partitions());
-            starts.forget(starts.open());
-            commits.failAll(notAMember());
-            if (!known.isEmpty()) {
-                port.addStep(new ConsumerAssignmentChange.Lost(known));
+        switch (effect) {
+            case GroupMemberEffect.Send send ->
+                port.heartbeat(membership.memberId(), send, send.maxWaitMs() + CALL_MS, this::step);
+            case GroupMemberEffect.Call call -> port.call(call, timeoutMs(call.call()), this::step);
+            case GroupMemberEffect.Assign assign -> {
+                commits.withdraw(assign.partitions());
+                pendingAssignments.add(assign.partitions());
+                fetchStarts();
             }
-        } else if (effect instanceof GroupMemberEffect.Fail fail) {
-            port.addStep(new ConsumerAssignmentChange.Failed(fail.failure()));
-        } else if (effect instanceof GroupMemberEffect.Left) {
-            reportLeft();
+            case GroupMemberEffect.Revoke revoke -> revoke(revoke);
+            case GroupMemberEffect.Lose lose -> {
+                Set<PartitionId> known = pendingAssignments.lose(lose.partitions());
+                starts.forget(starts.open());
+                commits.failAll(notAMember());
+                if (!known.isEmpty()) {
+                    port.addStep(new ConsumerAssignmentChange.Lost(known));
+                }
+            }
+            case GroupMemberEffect.Fail fail -> port.addStep(new ConsumerAssignmentChange.Failed(fail.failure()));
+            case GroupMemberEffect.Left _ -> reportLeft();
         }
     }
 

@@ -60,16 +60,12 @@ abstract class GroupMemberLifecycle implements GroupMemberCore {
 
     @Override
     public void on(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
-        if (event instanceof GroupMemberEvent.Subscribed subscribed) {
-            onSubscribed(subscribed.subscription(), nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.Unsubscribed) {
-            onUnsubscribed(nowMs, effects);
-        } else if (event instanceof GroupMemberEvent.PollsAgain) {
-            onPollsAgain(nowMs);
-        } else if (event instanceof GroupMemberEvent.Tick tick) {
-            onTick(tick, nowMs, effects);
-        } else {
-            onProtocolEvent(event, nowMs, effects);
+        switch (event) {
+            case GroupMemberEvent.Subscribed subscribed -> onSubscribed(subscribed.subscription(), nowMs, effects);
+            case GroupMemberEvent.Unsubscribed _ -> onUnsubscribed(nowMs, effects);
+            case GroupMemberEvent.PollsAgain _ -> onPollsAgain(nowMs);
+            case GroupMemberEvent.Tick tick -> onTick(tick, nowMs, effects);
+            default -> onProtocolEvent(event, nowMs, effects);
         }
         if (nowMs >= sendDueMs()) {
             effects.add(nextRequest(requests.begin(), nowMs));

@@ -55,6 +55,6 @@ public record GroupMemberSettings(
 
     /** A rebalance waits for the heartbeats of all members, so these come more often than the session needs. */
     private long classicHeartbeatMs() {
-        return Math.max(1, Math.min(HEARTBEAT_MS_MAX, classicSessionMs() / 3));
+        return Math.clamp(classicSessionMs() / 3, 1, HEARTBEAT_MS_MAX);
     }
 }

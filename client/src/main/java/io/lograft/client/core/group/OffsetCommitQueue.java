@@ -176,7 +176,7 @@ public final class OffsetCommitQueue {
             if (commit.deadlineMs() <= atMs) {
                 commit.points().forEach(expired::putIfAbsent);
                 commits.remove(i);
-                done.add(0, new Effect.Done(commit.id(), last));
+                done.addFirst(new Effect.Done(commit.id(), last));
             } else {
                 commits.set(i, commit.with(expired));
             }

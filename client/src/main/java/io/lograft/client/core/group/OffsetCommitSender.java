@@ -64,10 +64,10 @@ final class OffsetCommitSender {
 
     private void execute(List<OffsetCommitQueue.Effect> effects) {
         for (OffsetCommitQueue.Effect effect : effects) {
-            if (effect instanceof OffsetCommitQueue.Effect.Done done) {
-                open.remove(done.id()).accept(done.failure());
-            } else if (effect instanceof OffsetCommitQueue.Effect.Send send) {
-                send(send.points());
+            switch (effect) {
+                case OffsetCommitQueue.Effect.Done done ->
+                    open.remove(done.id()).accept(done.failure());
+                case OffsetCommitQueue.Effect.Send send -> send(send.points());
             }
         }
         long dueMs = queue.dueMs();

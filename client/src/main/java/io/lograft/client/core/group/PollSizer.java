@@ -22,7 +22,7 @@ public final class PollSizer {
         if (polledCount > 0) {
             long busyMs = Math.max(1, nowMs - polledMs);
             // Half of the interval leaves room for a handler that gets slower.
-            int fitting = (int) Math.max(1, Math.min(Integer.MAX_VALUE, polledCount * intervalMs / 2 / busyMs));
+            int fitting = Math.clamp(polledCount * intervalMs / 2 / busyMs, 1, Integer.MAX_VALUE);
             recordsMax = busyMs >= intervalMs ? fitting : Math.max(recordsMax, fitting);
             polledCount = 0;
         }

@@ -79,27 +79,24 @@ public final class PartitionSender {
     }
 
     private void handle(PartitionSenderEvent event, long nowMs, List<PartitionSenderEffect> effects) {
-        if (event instanceof PartitionSenderEvent.LeaderIs leaderIs) {
-            onLeader(leaderIs);
-        } else if (event instanceof PartitionSenderEvent.Acknowledged acknowledged) {
-            onAcknowledged(acknowledged.batch(), acknowledged.ack(), effects);
-        } else if (event instanceof PartitionSenderEvent.Refused refused) {
-            onRefused(refused, nowMs, effects);
-        } else if (event instanceof PartitionSenderEvent.Throttled throttled && throttled.broker() == leader) {
-            throttledMs = nowMs;
-        } else if (event instanceof PartitionSenderEvent.BufferFull) {
-            bufferFullMs = nowMs;
-        } else if (event instanceof PartitionSenderEvent.GapsSupported) {
-            supportsGaps = true;
-        } else if (event instanceof PartitionSenderEvent.StreamBroken broken) {
-            onStreamBroken(broken, nowMs, effects);
-        } else if (event instanceof PartitionSenderEvent.IdentityGranted granted) {
-            policy = policy.withIdentity(granted.identity());
-            stoppedBy = null;
-        } else if (event instanceof PartitionSenderEvent.TopicGone gone) {
-            end(gone.failure(), effects);
-        } else if (event instanceof PartitionSenderEvent.Aborted aborted) {
-            end(aborted.failure(), effects);
+        switch (event) {
+            case PartitionSenderEvent.LeaderIs leaderIs -> onLeader(leaderIs);
+            case PartitionSenderEvent.Acknowledged acknowledged ->
+                onAcknowledged(acknowledged.batch(), acknowledged.ack(), effects);
+            case PartitionSenderEvent.Refused refused -> onRefused(refused, nowMs, effects);
+            case PartitionSenderEvent.Throttled throttled when throttled.broker() == leader -> throttledMs = nowMs;
+            case PartitionSenderEvent.BufferFull _ -> bufferFullMs = nowMs;
+            case PartitionSenderEvent.GapsSupported _ -> supportsGaps = true;
+            case PartitionSenderEvent.StreamBroken broken -> onStreamBroken(broken, nowMs, effects);
+            case PartitionSenderEvent.IdentityGranted granted -> {
+                policy = policy.withIdentity(granted.identity());
+                stoppedBy = null;
+            }
+            case PartitionSenderEvent.TopicGone gone -> end(gone.failure(), effects);
+            case PartitionSenderEvent.Aborted aborted -> end(aborted.failure(), effects);
+            case PartitionSenderEvent.Throttled _,
+                    PartitionSenderEvent.Wake _,
+                    PartitionSenderEvent.OtherLingerEnded _ -> {}
         }
         if (nowMs >= armedMs) {
             armedMs = Long.MAX_VALUE;

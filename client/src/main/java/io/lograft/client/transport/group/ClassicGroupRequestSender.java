@@ -47,38 +47,47 @@ final class ClassicGroupRequestSender {
             Consumer<GroupMemberEvent> done) {
         long number = effect.number();
         Caller caller = new Caller(coordinator, number, timeoutMs, done);
-        if (effect.call() instanceof ClassicGroupRequest.Join join) {
-            caller.call(
-                    GroupServiceGrpc.getJoinGroupMethod(),
-                    request(settings, join),
-                    response -> joined(number, response));
-        } else if (effect.call() instanceof ClassicGroupRequest.Sync sync) {
-            caller.call(
-                    GroupServiceGrpc.getSyncGroupMethod(),
-                    request(settings, sync),
-                    response -> synced(number, response));
-        } else if (effect.call() instanceof ClassicGroupRequest.Heartbeat heartbeat) {
-            HeartbeatRequest request = HeartbeatRequest.newBuilder()
-                    .setGroupId(settings.groupId())
-                    .setGenerationId(heartbeat.generation())
-                    .setMemberId(heartbeat.memberId())
-                    .setGroupInstanceId(settings.instanceId())
-                    .build();
-            caller.call(
-                    GroupServiceGrpc.getHeartbeatMethod(), request, response -> new GroupMemberEvent.Accepted(number));
-        } else if (effect.call() instanceof ClassicGroupRequest.Describe) {
-            DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
-                    .addGroupIds(settings.groupId())
-                    .build();
-            caller.call(GroupServiceGrpc.getDescribeGroupsMethod(), request, response -> described(number, response));
-        } else if (effect.call() instanceof ClassicGroupRequest.Leave leave) {
-            LeaveGroupRequest request = LeaveGroupRequest.newBuilder()
-                    .setGroupId(settings.groupId())
-                    .setMemberId(leave.memberId())
-                    .setGroupInstanceId(settings.instanceId())
-                    .build();
-            caller.call(
-                    GroupServiceGrpc.getLeaveGroupMethod(), request, response -> new GroupMemberEvent.Accepted(number));
+        switch (effect.call()) {
+            case ClassicGroupRequest.Join join ->
+                caller.call(
+                        GroupServiceGrpc.getJoinGroupMethod(),
+                        request(settings, join),
+                        response -> joined(number, response));
+            case ClassicGroupRequest.Sync sync ->
+                caller.call(
+                        GroupServiceGrpc.getSyncGroupMethod(),
+                        request(settings, sync),
+                        response -> synced(number, response));
+            case ClassicGroupRequest.Heartbeat heartbeat -> {
+                HeartbeatRequest request = HeartbeatRequest.newBuilder()
+                        .setGroupId(settings.groupId())
+                        .setGenerationId(heartbeat.generation())
+                        .setMemberId(heartbeat.memberId())
+                        .setGroupInstanceId(settings.instanceId())
+                        .build();
+                caller.call(
+                        GroupServiceGrpc.getHeartbeatMethod(),
+                        request,
+                        response -> new GroupMemberEvent.Accepted(number));
+            }
+            case ClassicGroupRequest.Describe _ -> {
+                DescribeGroupsRequest request = DescribeGroupsRequest.newBuilder()
+                        .addGroupIds(settings.groupId())
+                        .build();
+                caller.call(
+                        GroupServiceGrpc.getDescribeGroupsMethod(), request, response -> described(number, response));
+            }
+            case ClassicGroupRequest.Leave leave -> {
+                LeaveGroupRequest request = LeaveGroupRequest.newBuilder()
+                        .setGroupId(settings.groupId())
+                        .setMemberId(leave.memberId())
+                        .setGroupInstanceId(settings.instanceId())
+                        .build();
+                caller.call(
+                        GroupServiceGrpc.getLeaveGroupMethod(),
+                        request,
+                        response -> new GroupMemberEvent.Accepted(number));
+            }
         }
     }
 

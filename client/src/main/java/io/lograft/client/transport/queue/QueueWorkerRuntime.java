@@ -419,16 +419,15 @@ public final class QueueWorkerRuntime {
             changed(nowMs);
         }
         for (QueueWorkerEffect<LeasedRecord> effect : effects) {
-            if (effect instanceof QueueWorkerEffect.Ended<LeasedRecord> ended) {
-                end(ended.record(), ended.failure());
-            } else if (effect instanceof QueueWorkerEffect.Renewed<LeasedRecord> renewed) {
-                completeRenewal(renewed.record(), null);
-            } else if (effect instanceof QueueWorkerEffect.Settle<LeasedRecord> settle) {
-                streams.next(settle.leader()).addSettlements(QueueWorkerProtoCodec.message(settle));
-            } else if (effect instanceof QueueWorkerEffect.Grant<LeasedRecord> grant) {
-                streams.next(grant.leader())
-                        .setCredit(grant.records())
-                        .setCompany(QueueWorkerProtoCodec.message(grant.isolation()));
+            switch (effect) {
+                case QueueWorkerEffect.Ended<LeasedRecord> ended -> end(ended.record(), ended.failure());
+                case QueueWorkerEffect.Renewed<LeasedRecord> renewed -> completeRenewal(renewed.record(), null);
+                case QueueWorkerEffect.Settle<LeasedRecord> settle ->
+                    streams.next(settle.leader()).addSettlements(QueueWorkerProtoCodec.message(settle));
+                case QueueWorkerEffect.Grant<LeasedRecord> grant ->
+                    streams.next(grant.leader())
+                            .setCredit(grant.records())
+                            .setCompany(QueueWorkerProtoCodec.message(grant.isolation()));
             }
         }
         streams.flush();
