@@ -28,6 +28,7 @@ class IcebergRestCatalogClientTest {
     private final TestLake lake = new TestLake();
     private final AtomicInteger validToken = new AtomicInteger();
     private volatile boolean isSignInDown;
+    private volatile boolean needsToken = true;
     private volatile int rejection = 401;
 
     @AutoClose
@@ -89,10 +90,11 @@ class IcebergRestCatalogClientTest {
         }
     }
 
-    /** A client that follows one of these repeats the commit as a GET, which the catalog answers with 200. */
+    /** A client that follows one of these repeats the commit as a GET, which an open catalog answers with 200. */
     @ParameterizedTest
     @ValueSource(ints = {301, 302, 303})
     void aRedirectedCommitFails(int status) throws IOException {
+        needsToken = false;
         try (IcebergTableCatalog catalog = catalog()) {
             IcebergTable table = catalog.load(TestLake.ORIGIN);
             server.redirect("POST .*/orders", status, "/moved");
@@ -113,6 +115,7 @@ class IcebergRestCatalogClientTest {
 
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
+        String authorization = exchange.getRequestHeaders().getFirst("Authorization");
         if (path.startsWith("/sign-in")) {
             send(exchange, 404, "{}");
         } else if (path.endsWith("/tokens")) {
@@ -120,7 +123,7 @@ class IcebergRestCatalogClientTest {
                     exchange,
                     isSignInDown ? 500 : 200,
                     "{\"token_type\":\"bearer\",\"access_token\":\"t" + validToken + "\"}");
-        } else if (!exchange.getRequestHeaders().getFirst("Authorization").equals("Bearer t" + validToken)) {
+        } else if (needsToken && !("Bearer t" + validToken).equals(authorization)) {
             send(exchange, rejection, "{}");
         } else if (path.endsWith("/config")) {
             send(exchange, 200, "{\"defaults\":{},\"overrides\":{}}");
