@@ -97,7 +97,7 @@ public enum Mutation {
     /** A broker on an empty disk records its registration there before it has told what is lost. */
     REGISTRATION_RECORDED_TOO_EARLY(Invariant.P3, 1_500),
     /** A broker that comes back on an old copy of its disk does not notice. */
-    OLD_COPY_NOT_NOTICED(Invariant.P3, 20),
+    OLD_COPY_NOT_NOTICED(Invariant.P3, 200),
     /** A broker that finds a log damaged does not say so, and makes the replica anew. */
     DAMAGE_NOT_TOLD(Invariant.R8, 150),
 
