@@ -3,6 +3,7 @@ package io.lograft.it.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.it.fixtures.Shell;
+import io.lograft.it.report.TestReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 class TestRunnerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final List<String> REAL_FILES = List.of(
-            "bin/test",
-            "it-tests/passed.sh",
-            "it-tests/hunt.sh",
-            "it-tests/src/test/java/io/lograft/it/report/TestReport.java",
-            "it-tests/src/test/java/io/lograft/it/report/ClassResult.java",
-            "it-tests/src/test/java/io/lograft/it/report/ClassTimes.java");
+    private static final List<String> REAL_FILES = List.of("bin/test", "it-tests/passed.sh", "it-tests/hunt.sh");
 
     /**
      * Notes its arguments, and leaves the reports in target/reports-SUBJECT, or for a second attempt those in target/reports-again.
@@ -52,19 +47,26 @@ class TestRunnerTest {
         write(".gitignore", "target/\n");
         write(".ci/class-times.txt", "# Times\n");
         write("target/calls", "");
-        write("bin/jvm-options", "count_cores() { :; }; schedule_for_batches() { :; }\n");
+        write("bin/jvm-options", "quick_compiler=-Xint; count_cores() { :; }; schedule_for_batches() { :; }\n");
         write("it-tests/needs.sh", """
                 outside_programs=spark
                 prepare_machine() { :; }; need_node() { :; }; start_docker() { :; }; tags_to_leave_out() { echo none; }
                 """);
-        writeScript("bin/lograft", "echo " + System.getProperty("java.home") + "\n");
+        writeScript("bin/lograft", "pwd\n");
+        // Compiling the report from its source for each part would take minutes.
+        writeScript(
+                "bin/java",
+                "shift 2; exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
+                        .formatted(
+                                System.getProperty("java.home"),
+                                Shell.ROOT.resolve("it-tests/target/test-classes"),
+                                TestReport.class.getName()));
         report("usual", "it.UsualTest", 1, PASSED);
         for (String script : List.of("config/checks/lint", "examples/conformance", "broker-node/simulation/fuzz/run")) {
             writeScript(script, "");
         }
         writeScript("bin/mvn", MAVEN);
         for (String file : REAL_FILES) {
-            Files.createDirectories(checkout.resolve(file).getParent());
             Files.copy(Shell.ROOT.resolve(file), checkout.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         shell().run(TIMEOUT, "sh", "-c", "git init -q && git add --all").orFail();
