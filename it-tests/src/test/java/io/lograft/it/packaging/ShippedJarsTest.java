@@ -35,7 +35,8 @@ final class ShippedJarsTest {
     void theWorkerGetsNoSecondCopyOfALibrary() throws IOException {
         assertThat(jars())
                 .map(jar -> jar.getFileName().toString().replaceFirst("-\\d+(\\.\\d+)*", ""))
-                .filteredOn(name -> !name.equals("annotations.jar")) // Both Android and AWS have a library of this name.
+                .filteredOn(
+                        name -> !name.equals("annotations.jar")) // Both Android and AWS have a library of this name.
                 .hasSizeGreaterThan(100)
                 .doesNotHaveDuplicates();
     }

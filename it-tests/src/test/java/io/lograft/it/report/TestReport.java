@@ -79,7 +79,8 @@ public final class TestReport {
         showTimes(size);
         section("Skipped tests", testsThat(Outcome.SKIPPED));
         List<String> flaky = results.stream()
-                .filter(result -> result.has(Outcome.FLAKY) || (result.isSecondAttempt() && !result.has(Outcome.FAILED)))
+                .filter(result ->
+                        result.has(Outcome.FLAKY) || (result.isSecondAttempt() && !result.has(Outcome.FAILED)))
                 .map(ClassResult::simpleName)
                 .distinct()
                 .toList();

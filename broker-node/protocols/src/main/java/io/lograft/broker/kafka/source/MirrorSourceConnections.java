@@ -70,9 +70,8 @@ final class MirrorSourceConnections implements AutoCloseable {
         try {
             AdminClientConfig config = new AdminClientConfig(properties.forClient());
             allowTokenSources(config);
-            // Kafka's client would send its request for a token, with any assertion, on to the host of a redirect. It
-            // has
-            // no setting against that. The broker's own HTTP clients do not depend on this default.
+            // Kafka's client would send its request for a token, with any assertion, on to the host of a redirect.
+            // It has no setting against that. The broker's own HTTP clients do not depend on this default.
             HttpURLConnection.setFollowRedirects(false);
             channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
         } catch (KafkaException | IllegalArgumentException | SecurityException | NoClassDefFoundError wrong) {

@@ -40,7 +40,8 @@ public final class JsonPayloadMinifier implements PayloadJsonRenderer {
         } catch (CharacterCodingException binary) {
             throw new PayloadDecodeException("it is not UTF-8 text");
         } catch (MalformedJsonException | EOFException | JsonParseException malformed) {
-            throw new PayloadDecodeException("it is not valid JSON, or is nested more than " + NESTING_MAX + " levels deep");
+            throw new PayloadDecodeException(
+                    "it is not valid JSON, or is nested more than " + NESTING_MAX + " levels deep");
         }
         return new Rendering("", text.toString());
     }
