@@ -24,12 +24,14 @@ import java.util.Map;
 /** The deliberate mistakes in the lives of a process's replicas and in its session. */
 final class BrokerMistakes {
     private final Mutation mutation;
+    private final SimCluster cluster;
     private final SimProcess process;
     private final Map<ReplicaLocation, ReplicaLifecycleEvent.Wanted> wanted = new HashMap<>();
     private boolean hasAskedToBeLetIn;
 
     BrokerMistakes(SimCluster cluster, SimProcess process) {
         this.mutation = cluster.mutation();
+        this.cluster = cluster;
         this.process = process;
     }
 
@@ -130,6 +132,9 @@ final class BrokerMistakes {
             process.member()
                     .hosts()
                     .onEach(storage -> storage.record(process.member().session().clusterId(), epoch));
+            if (lost.stream().anyMatch(replica -> replica.cause() == LostReplica.Cause.DISK)) {
+                crashBeforeTheReportArrives();
+            }
         }
         return new BrokerSessionEvent.UnfenceWanted(
                 epoch,
@@ -142,6 +147,16 @@ final class BrokerMistakes {
                                 .toList();
                     default -> lost;
                 });
+    }
+
+    /** Only a crash in this moment turns the early record into a hidden loss, and the drawn faults seldom hit it. */
+    private void crashBeforeTheReportArrives() {
+        cluster.world().after(0, () -> {
+            if (process.isAlive()) {
+                process.machine().crash();
+                cluster.restartLater(process.machine());
+            }
+        });
     }
 
     BrokerSessionEffect execute(BrokerSessionEffect effect) {
