@@ -1,9 +1,9 @@
 package io.lograft.broker.schema.format;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Pattern;
 
@@ -17,14 +17,29 @@ public final class StrictJsonReaders {
 
     private StrictJsonReaders() {}
 
-    /** Returns a reader of this text. Invalid JSON is reported by the reader, or here by a {@code JsonParseException}. */
-    public static JsonReader of(String text, int nestingMax) {
+    /** Returns a reader of this text. Invalid JSON is reported by the reader, or already here. */
+    public static JsonReader of(String text, int nestingMax) throws IOException {
         String masked = SURROGATE.matcher(text).replaceAll("0");
         if (masked.equals(text)) {
             return reader(text, Strictness.STRICT, nestingMax);
         }
-        JsonElement unused = JsonParser.parseReader(reader(masked, Strictness.STRICT, nestingMax));
+        readToEnd(reader(masked, Strictness.STRICT, nestingMax));
         return reader(text, Strictness.LEGACY_STRICT, nestingMax);
+    }
+
+    /** Builds no tree, which for a large record takes many times its size. {@code skipValue} would not check the strings. */
+    private static void readToEnd(JsonReader in) throws IOException {
+        for (JsonToken token = in.peek(); token != JsonToken.END_DOCUMENT; token = in.peek()) {
+            switch (token) {
+                case BEGIN_ARRAY -> in.beginArray();
+                case END_ARRAY -> in.endArray();
+                case BEGIN_OBJECT -> in.beginObject();
+                case END_OBJECT -> in.endObject();
+                case NAME -> in.nextName();
+                case STRING -> in.nextString();
+                default -> in.skipValue();
+            }
+        }
     }
 
     private static JsonReader reader(String text, Strictness strictness, int nestingMax) {

@@ -1,6 +1,5 @@
 package io.lograft.broker.schema.format.json;
 
-import com.google.gson.JsonParseException;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
@@ -39,7 +38,7 @@ public final class JsonPayloadMinifier implements PayloadJsonRenderer {
             copy(StrictJsonReaders.of(json, NESTING_MAX), new JsonWriter(text));
         } catch (CharacterCodingException binary) {
             throw new PayloadDecodeException("it is not UTF-8 text");
-        } catch (MalformedJsonException | EOFException | JsonParseException malformed) {
+        } catch (MalformedJsonException | EOFException malformed) {
             throw new PayloadDecodeException(
                     "it is not valid JSON, or is nested more than " + NESTING_MAX + " levels deep");
         }
