@@ -106,7 +106,8 @@ it:
 		-Dqueue.behind=1000000 -DexcludedGroups=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,azurite,serializers,pyiceberg,spark,postgresql$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
-	$(PROCESS_TESTS) -pl it-tests/kafka-suite -Dit.test='*SuiteTest' -Dkafka.suite=$(or $(TESTS),all)
+	$(PROCESS_TESTS) -pl it-tests/kafka-suite -Dit.test='*SuiteTest' -Dkafka.suite=$(or $(TESTS),all) \
+		$(if $(TESTS),-Dfailsafe.rerunFailingTestsCount=0)
 
 it-large:
 	$(PROCESS_TESTS) -pl it-tests -Dit.test=ProcessFaultsTest \

@@ -424,7 +424,7 @@
                 <!-- UnnamedVariable is off: the formatter cannot read the syntax that it asks for. -->
                 <!-- MixedMutabilityReturnType objects to an early "return List.of()", and asks for the types of Guava. -->
                 <!-- Futures are handled by callbacks here; the futures that whenComplete and the like return are of no use. -->
-                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -14,9 +14,13 @@ hunt() {
     draws=("-Dtests.first.seed=$seed" "-Dtests.cores=${hunted_cores[RANDOM % ${#hunted_cores[@]}]}" ${options[@]+"${options[@]}"})
     echo "== A round with ${draws[*]}"
     forget_reports
-    if ! hunt_round $((deadline - SECONDS)) "${draws[@]}" &> "target/hunt/$seed.log" && ((SECONDS < deadline)); then
-      echo "Maven has broken off this round; its output is in target/hunt/$seed.log"
-      return 1
+    if ! hunt_round $((deadline - SECONDS)) "${draws[@]}" &> "target/hunt/$seed.log"; then
+      if ((SECONDS < deadline)); then
+        echo "Maven has broken off this round; its output is in target/hunt/$seed.log"
+        has_found=1 deadline=0
+      fi
+      # The kill may have cut off the report that was being written.
+      grep -sL '</testsuite>' {.,./*}/*/target/*-reports/TEST-*.xml | xargs rm -f || true
     fi
     verdict=0
     test_report show || verdict=$?
