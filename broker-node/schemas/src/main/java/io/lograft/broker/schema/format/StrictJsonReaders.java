@@ -35,8 +35,12 @@ public final class StrictJsonReaders {
                 case END_ARRAY -> in.endArray();
                 case BEGIN_OBJECT -> in.beginObject();
                 case END_OBJECT -> in.endObject();
-                case NAME -> in.nextName();
-                case STRING -> in.nextString();
+                case NAME -> {
+                    var _ = in.nextName();
+                }
+                case STRING -> {
+                    var _ = in.nextString();
+                }
                 default -> in.skipValue();
             }
         }
