@@ -150,13 +150,19 @@ final class BrokerArchitectureTest {
     static final ArchRule THE_CLOUDS_KNOW_NOTHING_OF_EACH_OTHER =
             slices().matching(ROOT + "remote.(s3|azure)").should().notDependOnEachOther();
 
+    /** Both clouds are called with Apache's HTTP client, so its failures are explained once. */
     @ArchTest
-    static final ArchRule WHAT_THE_CLOUDS_SHARE_USES_NO_LIBRARY = classes()
+    static final ArchRule WHAT_THE_CLOUDS_SHARE_USES_NEITHER_SDK = classes()
             .that()
             .resideInAPackage(ROOT + "remote.cloud")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "javax.net.ssl", "io.lograft.model", ROOT + "remote.(cloud|store)");
+            .resideInAnyPackage(
+                    "java..",
+                    "javax.net.ssl",
+                    "org.apache.hc.core5.http",
+                    "io.lograft.model",
+                    ROOT + "remote.(cloud|store)");
 
     /** The library's own pipeline retries and reports its version, and its credentials search for a source. */
     @ArchTest
