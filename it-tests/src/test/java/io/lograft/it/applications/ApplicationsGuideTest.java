@@ -36,6 +36,7 @@ class ApplicationsGuideTest {
     }
 
     @Test
+    @Tag("long")
     void theConsumersAndWorkersHandleEachRecordOnce(@TempDir Path root) throws Exception {
         broker.start(root, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         try (Lograft cluster = Lograft.connect(broker.bootstrap())) {

@@ -179,6 +179,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void aHandlerHangs() throws Exception {
         startBroker();
         forEach(ALL_ROLES, application -> {
@@ -244,6 +245,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void threeBrokersAreKilledInTurnDuringALongJob() throws Exception {
         startThreeBrokers();
         killDuringALongJob();
@@ -370,6 +372,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void aJobOutlastsItsTokenWhichIsRenewedForAWhile() throws Exception {
         try (SecureCluster secure = new SecureCluster(root, 1)) {
             secure.brokers.configure(1, "transaction.state.log.num.partitions=1");

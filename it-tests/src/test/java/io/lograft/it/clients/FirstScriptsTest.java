@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The programs in Python and JavaScript that a new user copies from the manual. Each runs twice. */
 @Tag("clients")
+@Tag("long")
 class FirstScriptsTest {
     private static final String PACKAGES = "docs/clients/python-and-node.md";
 
@@ -71,7 +72,6 @@ class FirstScriptsTest {
 
     @ParameterizedTest
     @CsvSource({"python, mailer.py", "js, mailer.mjs"})
-    @Tag("long")
     void theWorkerHandlesARecord(String language, String file) throws Exception {
         broker.start(root, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1");
         PageProgram program = PageProgram.first("docs/queues/workers.md", language);
@@ -92,7 +92,6 @@ class FirstScriptsTest {
 
     /** The page's snippets leave out how to connect. */
     @Test
-    @Tag("long")
     void theGuideOfTheSimpleApiPublishes() throws Exception {
         output("examples/build", "python");
         broker.start(root);

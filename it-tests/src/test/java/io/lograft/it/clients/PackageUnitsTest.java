@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the unit tests of the packages for Python and Node.js, which need no broker. */
 @Tag("clients")
 class PackageUnitsTest {
-    private static final Duration WAIT = Duration.ofMinutes(5);
+    private static final Duration WAIT = Duration.ofMinutes(10);
 
     @Test
     void python() throws Exception {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code consume --group} run again and again, and ended in each way there is: together the runs print every record. */
 @Tag("commands")
+@Tag("long")
 class ConsumeRunsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String TOPIC = "orders";
@@ -119,7 +120,6 @@ class ConsumeRunsTest {
     }
 
     @Test
-    @Tag("long")
     void aPartitionThatCameBetweenTwoRunsIsReadWhateverItsTimestamps() throws Exception {
         brokers.start(directory, "offsets.topic.num.partitions=1");
         cluster = Lograft.connect(brokers.bootstrap());

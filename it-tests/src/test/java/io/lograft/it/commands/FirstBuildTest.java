@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first build on a visitor's machine works, or its last line names the cause and the cure. */
 @Tag("commands")
+@Tag("long")
 class FirstBuildTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String MAVEN_OPTIONS = ".mvn/maven.config";

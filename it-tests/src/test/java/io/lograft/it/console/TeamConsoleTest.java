@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console of a secure cluster as a team uses it: behind one address, with few rights, and with its own provider. */
 @Tag("console")
 @Tag("chromium")
+@Tag("long")
 class TeamConsoleTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2);
@@ -45,7 +46,6 @@ class TeamConsoleTest {
     }
 
     @Test
-    @Tag("long")
     void providersWithOtherHabitsWorkWithTheSettingsOfTheManual() throws Exception {
         Shell node = BrowserScripts.shell();
         ECKey issuerKey = new ECKeyGenerator(Curve.P_256).generate();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Broker 2 returns with it, and broker 3 only after the controller has stopped waiting.
  */
 @Tag("faults")
+@Tag("long")
 class CrashWithOldDiskTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PARTITIONS = 3;

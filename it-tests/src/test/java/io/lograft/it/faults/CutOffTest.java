@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker cannot tell whether the other two are dead or out of reach, so killing them cuts it off. */
 @Tag("faults")
+@Tag("long")
 class CutOffTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
 

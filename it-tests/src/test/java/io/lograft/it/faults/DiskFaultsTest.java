@@ -64,6 +64,7 @@ class DiskFaultsTest {
     }
 
     @Test
+    @Tag("long")
     void aHungDiskLeavesTheOtherOneWorking() throws Exception {
         String[] settings = {"default.replication.factor=1", "min.insync.replicas=1", "balance.mode=off"};
         // The first topic is made while the broker has only one directory.

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("storage")
 @Tag("root")
+@Tag("long")
 class DiskFullTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int DISK_MIB = 64;
@@ -55,7 +56,6 @@ class DiskFullTest {
     private final List<Path> mounts = new ArrayList<>();
 
     @Test
-    @Tag("long")
     void aFullBrokerRefusesWritesServesReadsAndResumesOnceThereIsRoom() throws Exception {
         mountLogs(1);
         one.start(directory);

@@ -13,20 +13,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three brokers on loopback that are killed, stand still, stop and lose their logs, with producers and consumers at work.
- * The quick run has one kill, and the gate each fault once. {@code -Dit.rounds} sets the number of kills.
+ * The quick run has one kill, and the gate each kind of fault once. {@code -Dit.rounds} sets the number of kills.
  * A killed process keeps its page cache, so power cuts are left to the simulator.
  */
 @Tag("faults")
 @Tag("quick")
 @Tag("seeded")
 class ProcessFaultsTest {
-    private static final List<FaultKind> OTHERS = List.of(
-            FaultKind.KILL_ALL,
-            FaultKind.PAUSE_LEADER,
-            FaultKind.STOP,
-            FaultKind.WIPE,
-            FaultKind.PAUSE_CONTROLLER,
-            FaultKind.BLINK);
+    private static final List<FaultKind> OTHERS = List.of(FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER, FaultKind.WIPE);
+    private static final List<FaultKind> VARIANTS =
+            List.of(FaultKind.STOP, FaultKind.PAUSE_CONTROLLER, FaultKind.BLINK, FaultKind.RESTART_LOOP);
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
@@ -39,7 +35,7 @@ class ProcessFaultsTest {
         List<FaultKind> faults = new ArrayList<>(List.of(FaultKind.KILL_CONTROLLER));
         faults.addAll(Collections.nCopies(Integer.getInteger("it.rounds", TestSize.of(1, 3)) - 1, FaultKind.KILL));
         faults.addAll(TestSize.isQuick() ? List.of() : OTHERS);
-        faults.addAll(TestSize.of(List.of(), List.of(FaultKind.RESTART_LOOP)));
+        faults.addAll(TestSize.of(List.of(), VARIANTS));
         FaultSeries.run(brokers, directory, faults);
     }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real brokers find damage that no client reads, repair it from each other, and report what stays. */
 @Tag("storage")
+@Tag("long")
 class ScrubRepairTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<String> RECORDS = List.of("first", "second", "third", "fourth");
@@ -75,7 +76,6 @@ class ScrubRepairTest {
     }
 
     @Test
-    @Tag("long")
     void aConsumerHasTwoReplicasRepairEachOtherInsteadOfGivingOneUp() throws Exception {
         List<Integer> holders = startWithRecords(2);
         brokers.stop(holders);
@@ -96,7 +96,6 @@ class ScrubRepairTest {
     }
 
     @Test
-    @Tag("long")
     void damageInTheLastCopyIsATroubleUntilItsRecordsAreDeleted() throws Exception {
         int holder = startWithRecords(1).getFirst();
         brokers.stop(List.of(holder));

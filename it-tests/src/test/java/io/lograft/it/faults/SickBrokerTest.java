@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker that lives on with a bad disk or link. The tests print how long the clients were held up. */
 @Tag("faults")
+@Tag("long")
 class SickBrokerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
@@ -113,7 +114,6 @@ class SickBrokerTest {
     }
 
     @Test
-    @Tag("long")
     void writesAreFastAgainBesideAStutteringDisk() throws Exception {
         brokers.start(directory, SETTINGS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
@@ -148,7 +148,6 @@ class SickBrokerTest {
     }
 
     @Test
-    @Tag("long")
     void aLeaderThatStandsStillGivesWayAlthoughAnotherBrokerIsSick() throws Exception {
         brokers.start(directory, SETTINGS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
@@ -184,7 +183,6 @@ class SickBrokerTest {
 
     @Test
     @Tag("root")
-    @Tag("long")
     void transactionsCommitWhileALinkIsBrokenOneWay() throws Exception {
         brokers.start(directory, SETTINGS);
         // These ids have three different coordinators.

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Three brokers on real file systems meet their faults while their partitions are busy enough to have write buffers. */
 @Tag("faults")
 @Tag("root")
+@Tag("long")
 class WriteBufferFaultsTest {
     private static final String TOPIC = "busy";
     private static final String MARKED = "marked";
@@ -72,7 +73,6 @@ class WriteBufferFaultsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     void powerCutsAFullDiskAndAHungDiskLoseNoAcknowledgedRecord(SmallDisk.FileSystem kind) throws Exception {
         underLoad(kind, (cluster, load) -> {
             for (int cut = 0; cut < 3; cut++) {
@@ -97,7 +97,6 @@ class WriteBufferFaultsTest {
 
     /** The broker must report that it may have lost records, and get them back. */
     @Test
-    @Tag("long")
     void aKillTakesAcknowledgedRecordsFromABrokerWhoseFsyncsHangAndTheOthersKeepThem() throws Exception {
         underLoad(SmallDisk.FileSystem.EXT4, (cluster, load) -> {
             ReplicatedTopics.create(

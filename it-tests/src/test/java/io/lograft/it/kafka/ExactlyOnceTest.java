@@ -73,6 +73,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag("long")
     void streams() throws Exception {
         ExampleClients.buildOrSkip("java");
         count("streams", ExampleClients.java("StreamsCount"));

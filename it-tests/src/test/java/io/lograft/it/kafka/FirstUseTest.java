@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients that never retry get from a broker that is starting, and from a partition that is new. */
 @Tag("kafka")
+@Tag("long")
 class FirstUseTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final int ROUNDS = 12;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * client finds there what Kafka's consumers found in Kafka.
  */
 @Tag("kafka")
+@Tag("long")
 class KafkaImportTest {
     private static final Path SAMPLE = Path.of("src/test/resources/kafka-directory");
     private static final TopicPartition TRANSFERS = new TopicPartition("transfers", 0);

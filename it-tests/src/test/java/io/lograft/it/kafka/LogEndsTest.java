@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * compaction.
  */
 @Tag("kafka")
+@Tag("long")
 class LogEndsTest {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -94,7 +95,6 @@ class LogEndsTest {
 
     /** Building Sarama and the packages takes minutes. */
     @Test
-    @Tag("long")
     void alsoInAMirrorsCopyWithBothIsolationLevelsAndWithFurtherClients() throws Exception {
         source.start(directory.resolve("source"), SETTINGS);
         LogShape.writeTransactions(source.kafkaBootstrap(), "mirrored");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers in three racks. Each client has a topic of its own, so the brokers' metrics show where it reads. */
 @Tag("kafka")
+@Tag("long")
 class RackReadsTest {
     private static final int HOME = 1;
     private static final String RACK = rack(HOME);
@@ -81,7 +82,6 @@ class RackReadsTest {
     }
 
     @Test
-    @Tag("long")
     void aBrokerOfAnOlderVersionOnlyCostsItsRackTheLocalReads() throws Exception {
         Release released = Release.of("0.2.0");
         brokers.ids().forEach(id -> brokers.use(id, released));

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A queue works on a mirrored topic, and a queue of the source moves over before it. */
 @Tag("groups")
+@Tag("long")
 class MirroredQueueTest {
     @RegisterExtension
     final ClusterProcesses eastBroker = new ClusterProcesses(1).withKafka();
@@ -64,7 +65,6 @@ class MirroredQueueTest {
     }
 
     @Test
-    @Tag("long")
     void aDelayedJobRepeatsNoOthers() throws Exception {
         String[] settings = {"offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"};
         eastBroker.start(directory.resolve("east"), settings);

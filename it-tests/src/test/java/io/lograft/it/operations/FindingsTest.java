@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are not served although the metadata show nothing wrong, as each view of the findings shows them. */
 @Tag("operations")
+@Tag("long")
 class FindingsTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);
     private static final Duration POLL = Duration.ofMillis(200);

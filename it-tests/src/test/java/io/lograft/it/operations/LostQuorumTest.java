@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("operations")
 @OrderedStories
+@Tag("long")
 class LostQuorumTest {
     private final ClusterProcesses brokers = new ClusterProcesses(4);
     private final Operator operator = new Operator(brokers);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A policy that is set while the cluster runs holds on every way to create or change a topic. */
 @Tag("commands")
+@Tag("long")
 class TopicPoliciesTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * read-only. That of the commands here is one in which not even root can make a file.
  */
 @Tag("packaging")
+@Tag("long")
 class NativeLibrariesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String OPTIONS =

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("security")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class SmallBrokerTest {
     private static final byte[] HTTP_2_GREETING =
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
@@ -100,7 +101,6 @@ final class SmallBrokerTest {
     }
 
     @Test
-    @Tag("long")
     void unauthenticatedConnectionsAtEveryPortAreClosedAndOtherUsersAreServed() throws Exception {
         List<Socket> newest = new ArrayList<>();
         for (int port = 0; port < 4; port++) {
@@ -125,7 +125,6 @@ final class SmallBrokerTest {
     }
 
     @Test
-    @Tag("long")
     void halfSentRequestsAndSilentStreamsTakeOnlyAShareAndEnd() throws Exception {
         List<Subscriber> silent = new ArrayList<>();
         ManagedChannel channel = channel("greedy");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that has started over inside an aborted transaction leads a tiered partition, and uploads the rest of it. */
 @Tag("storage")
+@Tag("long")
 class RefilledLeaderTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);
     private static final int REFILLED = 2;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One {@code topic restore} brings a deleted topic back while its clients run. */
 @Tag("storage")
+@Tag("long")
 class UndeleteWithClientsTest {
     private static final String TIERED = " -p 1 -r 1 -c remote.storage.enable=true";
 
@@ -125,7 +126,6 @@ class UndeleteWithClientsTest {
     }
 
     @Test
-    @Tag("long")
     void anIdempotentProducerOfLibrdkafkaContinuesAfterAnotherTopicHasHadTheName() throws Exception {
         ExampleClients.buildOrSkip("python");
         operator.runs("topic create orders" + TIERED);
@@ -157,7 +157,6 @@ class UndeleteWithClientsTest {
     }
 
     @Test
-    @Tag("long")
     void eachCommittedRecordOfTheOtherTopicIsCopiedOnceAlsoIfTheCommandIsRepeated() throws Exception {
         operator.runs("topic create orders -p 3 -r 1 -c remote.storage.enable=true -c max.message.bytes=2000");
         operator.runs("topic delete orders");
@@ -194,7 +193,6 @@ class UndeleteWithClientsTest {
     }
 
     @Test
-    @Tag("long")
     void aCompactedTopicGetsTheOtherRecordsOnlyOnRequest() {
         operator.runs("topic create prices -c cleanup.policy=compact" + TIERED);
         operator.runs("topic delete prices");

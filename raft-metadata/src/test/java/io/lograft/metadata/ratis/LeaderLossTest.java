@@ -48,6 +48,7 @@ final class LeaderLossTest {
     }
 
     @Test
+    @Tag("long")
     void fiveVotersNeedNoAnswerFromAFollowerThatIsDown() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 5, TIMINGS, QuorumConfig.Limits.STANDARD)) {
             start(voters, 5);
@@ -63,6 +64,7 @@ final class LeaderLossTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaderWhoseConnectionsBreakStaysAndNoPreVoteIsGranted() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
             start(voters, 3);

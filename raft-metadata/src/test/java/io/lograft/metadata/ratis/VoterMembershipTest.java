@@ -184,6 +184,7 @@ final class VoterMembershipTest {
     }
 
     @Test
+    @Tag("long")
     void aQuorumWorksAndGrowsAfterAllVotersHaveMoved() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 1, 3, TIMINGS, LIMITS)) {
             voters.startAll();

@@ -50,6 +50,7 @@ final class BalanceSimulationTest {
 
     @Test
     @Tag("seeded")
+    @Tag("long")
     void anUnevenSteadyLoadEndsInADayWithoutMoves() {
         for (long seed : TestSeeds.of(SEEDS).toArray()) {
             Random random = new Random(seed);

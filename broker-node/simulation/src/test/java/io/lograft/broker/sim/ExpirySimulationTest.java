@@ -97,7 +97,7 @@ class ExpirySimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("long")
     void aDeliberateMistakeIsFound(ExpiryMistake mistake) {
         PlantedMistakes.assertFound(mistake, mistake.breaks, 20, seed -> {
             ExpiryRun run = new ExpiryRun(seed, log -> new Mutant(mistake, log));

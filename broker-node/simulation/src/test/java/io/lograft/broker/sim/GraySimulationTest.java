@@ -74,7 +74,14 @@ class GraySimulationTest {
     }
 
     static Stream<Ailment> ailments() {
-        return TestSize.isQuick() ? Stream.of(Ailment.HUNG_WRITES) : Stream.of(Ailment.values());
+        Stream<Ailment> oneOfEachKind = Stream.of(
+                Ailment.SLOW_DISK,
+                Ailment.HUNG_WRITES,
+                Ailment.PAUSES,
+                Ailment.ONE_WAY_LINK,
+                Ailment.ALL_DISKS_HUNG,
+                Ailment.NONE);
+        return TestSize.of(oneOfEachKind, Stream.of(Ailment.values()));
     }
 
     @ParameterizedTest
@@ -95,6 +102,7 @@ class GraySimulationTest {
 
     /** All disks hang, and a follower that has been writing has nothing more to flush. */
     @Test
+    @Tag("long")
     void anIdleFollowerWithAHungDiskGetsNoLeaderships() {
         new GrayRun(Ailment.ALL_DISKS_HUNG, 2, UnaryOperator.identity()).run();
     }

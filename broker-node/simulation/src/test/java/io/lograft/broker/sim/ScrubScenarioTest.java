@@ -74,6 +74,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("long")
     void theScrubPausesAndResumesWithItsRate() {
         tell(FAST, () -> {
             RepairService repairs = cluster.process(1).member().repairs();
@@ -122,6 +123,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("long")
     void aPassKeepsItsRateAndContinuesAfterAKill() {
         // Each of the small segments takes two seconds.
         tell(new ScrubConfig(32 << 10, 4_000), () -> {
@@ -151,6 +153,7 @@ class ScrubScenarioTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
     @Tag("seeded")
+    @Tag("long")
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
         int scrubbedRuns = 0;
         for (long seed : TestSeeds.atLeast(TestSize.of(2, 6)).toArray()) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Random faults seldom get there, because the uploads must stand still from the loss of a disk until a change of leader.
  */
 @Tag("simulation")
-@Tag("slow")
+@Tag("long")
 class StartOverSimulationTest {
     private static final int ROUNDS = 2;
     private static final long SEARCH_MS = 40_000;

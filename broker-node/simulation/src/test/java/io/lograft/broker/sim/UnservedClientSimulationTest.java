@@ -120,6 +120,7 @@ class UnservedClientSimulationTest {
     @ParameterizedTest
     @EnumSource
     @Tag("seeded")
+    @Tag("long")
     void anOutageIsNamedWhileItLasts(Outage outage) {
         TestSeeds.of(TestSize.of(1, 4)).stream()
                 .forEach(seed -> assertThatCode(() -> run(outage, seed, UnaryOperator.identity()))

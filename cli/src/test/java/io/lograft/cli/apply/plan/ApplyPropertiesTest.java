@@ -12,6 +12,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.OwnedNames;
 import io.lograft.testing.TestSeeds;
+import io.lograft.testing.TestSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ class ApplyPropertiesTest {
     }
 
     static LongStream seeds() {
-        return TestSeeds.of(3).stream();
+        return TestSeeds.of(TestSize.of(1, 3)).stream();
     }
 
     private static void forEachCase(long seed, Property property) {

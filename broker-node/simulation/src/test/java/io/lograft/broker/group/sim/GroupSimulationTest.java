@@ -44,8 +44,8 @@ class GroupSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("seeded")
+    @Tag("long")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
         for (long seed : TestSeeds.of(4).toArray()) {

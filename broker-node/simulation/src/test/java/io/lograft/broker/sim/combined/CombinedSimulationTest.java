@@ -59,6 +59,7 @@ class CombinedSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aSeedLeadsToTheSameRunEveryTime() {
         assumeThat(TestSeeds.isReplay()).as("a single seed was asked for").isFalse();
 

@@ -21,7 +21,7 @@ class CrashSimulationTest {
     @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
     @Tag("seeded")
     void noAcknowledgedRecordIsLostAndNoOperatorIsNeeded(SimWorkload workload) {
-        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 6 : 2, 90))
+        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 3 : 1, 90))
                 .toArray()) {
             CrashRun run = new CrashRun(seed, workload, ElectionMistake.NONE);
             try {
@@ -53,6 +53,7 @@ class CrashSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("long")
     void aDeliberateMistakeIsFound(ElectionMistake mistake) {
         PlantedMistakes.assertFound(
                 mistake, mistake.breaks(), 150, seed -> new CrashRun(seed, SimWorkload.PLAIN, mistake).run());

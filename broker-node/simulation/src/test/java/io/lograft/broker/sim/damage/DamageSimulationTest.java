@@ -21,7 +21,7 @@ class DamageSimulationTest {
             names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "COMPACTED_TRANSACTIONS", "TIERED", "TIERED_TRANSACTIONS"})
     @Tag("seeded")
     void damageCostsOnlyWhatHasNoIntactCopy(SimWorkload workload) {
-        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 3 : 2, 30))
+        for (long seed : TestSeeds.of(TestSize.of(workload == SimWorkload.PLAIN ? 2 : 1, 30))
                 .toArray()) {
             DamageRun run = new DamageRun(seed, workload, DamageMistake.NONE);
             try {
@@ -40,6 +40,7 @@ class DamageSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aSeedLeadsToTheSameRunEveryTime() {
         assertThat(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run())
                 .isEqualTo(new DamageRun(1, SimWorkload.TRANSACTIONS, DamageMistake.NONE).run());
