@@ -225,6 +225,10 @@ class LauncherTest {
         }
         assertThat(argumentsOfJava(user, "broker start")).contains("-Xmx9g", options);
         assertThat(argumentsOfJava(user, "table run")).contains("-Xmx9g", options);
+        assertThat(argumentsOfJava(user, "broker start --daemon"))
+                .as("the JVM that only starts the broker")
+                .contains("-Xmx9g")
+                .doesNotContain("-javaagent", "jmxremote");
     }
 
     @Test
