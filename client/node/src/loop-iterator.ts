@@ -1,15 +1,19 @@
 // Watches how the application uses the iterator of a subscription.
 
-import { findStream, PipedStreams, pumpAbove } from "./piped-streams";
+import { isCalledByStream } from "./stream-callers";
+
+const READS_AHEAD =
+  "a group cannot be read ahead, as by a stream, because records would be committed before they are handled; " +
+  "use processBatches(), process() or a plain `for await` loop";
+// The second call confirms the first item. A generator that waits before its loop hides a stream from the first.
+const CHECKED_CALLS = 2;
 
 /** What the iterator tells its subscription. */
 export interface Loop {
+  /** Whether asking for an item confirms the one before it, so that the application must not read ahead. */
+  readonly confirms: boolean;
   /** Is called in the async context of the code that reads an item. */
   enterBody(): void;
-  /** The items go into these streams, which buffer them. */
-  pipeInto(streams: PipedStreams): void;
-  /** The application asks for items before it has handled the earlier ones, and the package cannot see when it has. */
-  readsAhead(): void;
   /** Ends the wait for the next item. */
   stop(): void;
 }
@@ -21,31 +25,24 @@ export interface Loop {
  */
 export function watched<Item>(items: AsyncGenerator<Item, void>, loop: Loop): AsyncGenerator<Item, void> {
   const [next, leave, fail] = [items.next.bind(items), items.return.bind(items), items.throw.bind(items)];
-  let isFirst = true;
-  let seeksStream = false;
+  let callCount = 0;
   let isWaiting = false;
 
-  const onRead = (item: Item) => {
-    loop.enterBody();
-    if (!seeksStream) return;
-    seeksStream = false;
-    findStream(item, (stream) => {
-      if (stream) loop.pipeInto(new PipedStreams(stream, () => loop.readsAhead()));
-      else loop.readsAhead();
-    });
-  };
+  const onRead = () => loop.enterBody();
   const onResult = (result: IteratorResult<Item, void>) => {
     isWaiting = false;
     return result.done ? result : new WatchedResult(result.value, onRead);
   };
+  const onFailure = (error: unknown) => {
+    isWaiting = false;
+    throw error;
+  };
 
-  items.next = function watchedNext() {
-    const pump = isFirst ? pumpAbove(watchedNext) : undefined;
-    seeksStream ||= pump === "direct";
-    if (pump === "indirect" || isWaiting) loop.readsAhead();
-    isFirst = false;
+  items.next = () => {
+    const readsAhead = loop.confirms && (isWaiting || (callCount++ < CHECKED_CALLS && isCalledByStream()));
+    if (readsAhead) return items.throw(new TypeError(READS_AHEAD));
     isWaiting = true;
-    return next().then(onResult);
+    return next().then(onResult, onFailure);
   };
   // A generator would queue these behind a call of `next`, which waits for ever on a quiet topic.
   items.return = (value) => {
@@ -64,11 +61,11 @@ class WatchedResult<Item> {
 
   constructor(
     private readonly item: Item,
-    private readonly onRead: (item: Item) => void,
+    private readonly onRead: () => void,
   ) {}
 
   get value(): Item {
-    this.onRead(this.item);
+    this.onRead();
     return this.item;
   }
 }

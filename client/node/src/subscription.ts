@@ -7,7 +7,6 @@ import { LograftError, textOf } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import { CallerScope, checkHandler, type Kind, Mark, NO_GENERATOR, sourceWrites, withScope } from "./handler-scope";
 import { watched } from "./loop-iterator";
-import type { PipedStreams } from "./piped-streams";
 import { Reader } from "./reader";
 import { type LogRecord, type Message, type TopicPartition, toWire } from "./records";
 import { checkOptions, pollIntervalMs, type SubscribeOptions } from "./subscribe-options";
@@ -24,7 +23,7 @@ type Use = "loop" | "poll" | "process" | "transform";
  * Records to iterate over, once, through the failures of brokers.
  *
  * A record counts as handled when you ask for the next one, and only handled records are committed. So the record at
- * which you leave the loop, by `break` or an error, is delivered again.
+ * which you leave the loop, by `break` or an error, is delivered again. A stream asks earlier, so a group refuses it.
  *
  * A commit also waits for the sends that you have begun for its records. If one fails and you have not looked at its
  * outcome, reading ends with that error, and neither its record nor a later one is committed.
@@ -41,8 +40,6 @@ export class Subscription implements AsyncIterable<LogRecord> {
   readonly #scope = new CallerScope();
   /** Collects the sends for the current records. */
   #mark?: Mark;
-  #streams?: PipedStreams;
-  #hasWarnedOfReadAhead = false;
   readonly #ended: Promise<void>;
   #onEnd = () => {};
   #leaving?: Promise<void>;
@@ -177,7 +174,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   /**
    * Commits now, after the sends so far, and waits for the broker. In a loop and after a poll, that includes the current
-   * records. In {@link process}, {@link processBatches} and a pipeline it includes only those whose handling has ended.
+   * records. In {@link process} and {@link processBatches} it includes only those whose handling has ended.
    */
   async commit(): Promise<void> {
     // A loop of polls may commit after its last poll, which has returned nothing.
@@ -186,11 +183,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
       throw new Error("commit needs a group, and is called inside the loop");
     // Only transactions commit the records of transform.
     if (this.use === "transform") return;
-    // A stream may be the caller, so the commit cannot wait for the streams.
-    if (!this.#streams) {
-      if (this.use !== "process") this.#confirmCurrent();
-      await this.#reader.awaitSends();
-    }
+    if (this.use !== "process") this.#confirmCurrent();
+    await this.#reader.awaitSends();
     await this.#reader.commit();
     if (this.#isDraining && this.use === "poll" && !this.#polling && !this.hasEnded) await this.#leave();
   }
@@ -271,9 +265,7 @@ export class Subscription implements AsyncIterable<LogRecord> {
         if (records.length === 0) return;
         yield itemOf(records);
         this.#endMark();
-        this.#reader.holdFor(this.#streams?.emptied());
         this.#confirmCurrent();
-        if (this.#streams) await this.#streams.checkpoint;
       }
     } finally {
       await this.#leave();
@@ -282,17 +274,8 @@ export class Subscription implements AsyncIterable<LogRecord> {
 
   #watch<Item>(items: AsyncGenerator<Item, void>): AsyncGenerator<Item, void> {
     return watched(items, {
+      confirms: Boolean(this.#options.group),
       enterBody: () => this.hasEnded || this.#enter(this.#handlerKind),
-      pipeInto: (streams) => {
-        // Without a group nothing is committed, so nothing has to wait.
-        if (this.#options.group) this.#streams = streams;
-      },
-      readsAhead: () => {
-        if (!this.#options.group || this.#hasWarnedOfReadAhead) return;
-        this.#hasWarnedOfReadAhead = true;
-        const cure = "use process(), processBatches() or a plain `for await` loop";
-        this.#connection.warn(`records are read ahead, so they may be committed before they are handled; ${cure}`);
-      },
       stop: () => this.stop(),
     });
   }

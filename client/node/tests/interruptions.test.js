@@ -3,8 +3,6 @@
 const assert = require("node:assert/strict");
 const { spawn } = require("node:child_process");
 const { once } = require("node:events");
-const { Readable, Writable } = require("node:stream");
-const { pipeline } = require("node:stream/promises");
 const { test } = require("node:test");
 const { setImmediate: nextTurn } = require("node:timers/promises");
 const { connect } = require("../dist");
@@ -20,9 +18,6 @@ const PLANTED = new Error("planted");
 const fail = () => {
   throw PLANTED;
 };
-
-const sinkOf = (handle) =>
-  new Writable({ objectMode: true, write: (record, _, done) => void handle(record).then(() => done(), done) });
 
 const READERS = {
   async loop(run, handle) {
@@ -49,8 +44,6 @@ const READERS = {
       { maxRecords: 2 },
     ),
   transform: ({ orders }, handle) => orders.transform(async (record) => (await handle(record), [])),
-  pipeline: (run, handle) => pipeline((run.iterator = run.orders[Symbol.asyncIterator]()), sinkOf(handle)),
-  "Readable.from": (run, handle) => pipeline((run.stream = Readable.from(run.orders)), sinkOf(handle)),
   queue: (run, handle) =>
     (run.worker = run.fake.cluster.queue("billing")).process(({ record }) => handle(record), { concurrency: 2 }),
 };
@@ -62,8 +55,8 @@ const INTERRUPTIONS = {
   "the subscription's close": (run) => (run.worker ? run.worker.stop() : run.orders.close()),
   "the cluster's close": (run) => run.fake.cluster.close(),
   "the cluster's close without time": (run) => run.fake.cluster.close({ timeoutMs: 0 }),
-  return: (run) => run.stream?.destroy() ?? run.iterator?.return() ?? INTERRUPTIONS.stop(run),
-  throw: (run) => run.stream?.destroy(PLANTED) ?? run.iterator?.throw(PLANTED) ?? INTERRUPTIONS.stop(run),
+  return: (run) => run.iterator?.return() ?? INTERRUPTIONS.stop(run),
+  throw: (run) => run.iterator?.throw(PLANTED) ?? INTERRUPTIONS.stop(run),
   "a handler's error": (run) => ((run.afterWork = fail), INTERRUPTIONS.stop(run)),
   "a refused result": (run) => (
     (run.fake.accepts = async (value) => value.startsWith("other")),
@@ -98,8 +91,8 @@ async function interrupted(read, interrupt, turns) {
   };
   const handle = async ({ offset }) => {
     const sent = fake.cluster.publish({ topic: "results", value: `${offset}` });
-    // Neither a stream nor the code after the end of a poll's subscription is a handler, so they wait for their sends.
-    const isTracked = read === READERS.poll ? !run.orders.hasEnded : !run.isPiped;
+    // The code after the end of a poll's subscription is no handler, so it waits for its sends.
+    const isTracked = read !== READERS.poll || !run.orders.hasEnded;
     await (isTracked ? nextTurn() : sent);
     run.afterWork();
     handled.add(offset);
@@ -110,7 +103,6 @@ async function interrupted(read, interrupt, turns) {
       (error) => error,
     );
 
-  run.isPiped = read === READERS.pipeline || read === READERS["Readable.from"];
   const reading = outcome(read(run, handle));
   for (let turn = 0; turn < turns; turn++) {
     others.push(outcome(fake.cluster.publish({ topic: "results", value: `other ${turn}` })));
@@ -120,7 +112,7 @@ async function interrupted(read, interrupt, turns) {
   await fake.cluster.close();
   await until(() => fake.openLinks === 0);
 
-  for (const error of errors) if (error && !/planted|closed|Premature/.test(error.message)) faults.push(error.stack);
+  for (const error of errors) if (error && !/planted|closed/.test(error.message)) faults.push(error.stack);
   for (const [turn, error] of (await Promise.all(others)).entries()) {
     const copies = fake.written.filter((value) => value === `other ${turn}`).length;
     const mayFail = interrupt === INTERRUPTIONS["the cluster's close without time"];
