@@ -73,6 +73,8 @@ class InterruptTest(unittest.TestCase):
     def setUp(self):
         for name in "_worker._TICK", "_cluster.CLOSE_TICK":
             self.enter(mock.patch(f"lograft.{name}", 0.001))
+        self.warn = mock.Mock()
+        self.enter(mock.patch("lograft._subscription.LOG.warning", self.warn))
 
     def enter(self, manager):
         manager.__enter__()
@@ -82,6 +84,7 @@ class InterruptTest(unittest.TestCase):
         """The story gets a broker, a client of it, and what to put around the call."""
 
         def tell(target):
+            self.warn.reset_mock()
             interrupter, broker, ended = Interrupter(target, sources), FakeBroker(), concurrent.futures.Future()
 
             def run():
@@ -167,10 +170,14 @@ class InterruptTest(unittest.TestCase):
         self.at_each_line(story)
 
     def assert_reading_is_resumed(self, broker, cluster, handled):
-        """The group's next reader skips no record, and repeats at most the last ones that were handled."""
+        """The group's next reader skips no record, and repeats at most the last ones that were handled.
+
+        If the interrupt has ended the wait for the handlers' sends, it repeats more, and the package has warned of that.
+        """
         cluster.close()
+        is_warned = any("is not written yet" in call.args[0] for call in self.warn.call_args_list)
         self.assertEqual(handled, list(range(len(handled))))
-        self.assertIn(broker.committed, range(max(0, len(handled) - 2), len(handled) + 1))
+        self.assertIn(broker.committed, range(0 if is_warned else max(0, len(handled) - 2), len(handled) + 1))
         self.assertLessEqual({str(each) for each in range(broker.committed)}, set(broker.written))
 
     def test_reading(self):
