@@ -14,7 +14,10 @@ public enum Acks {
      * have fsynced it.
      */
     ALL,
-    /** The record is in the leader's log. A failure may lose it. */
+    /**
+     * The record is in the leader's log. A failure may lose it. A leader that needs no other replica to commit first
+     * waits up to a second for its fsync.
+     */
     LEADER,
     /** The record was sent. It may be lost, and its offset is unknown. */
     NONE

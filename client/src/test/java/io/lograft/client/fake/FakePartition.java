@@ -67,6 +67,9 @@ public final class FakePartition {
                 }
             }
             int expected = last.isEmpty() ? 0 : last.peekLast().lastSequence() + 1;
+            if (header.lastSequence() < expected) {
+                return new Outcome(ErrorCode.DUPLICATE_SEQUENCE, -1, false);
+            }
             if (header.baseSequence() != expected) {
                 return new Outcome(
                         last.isEmpty() ? ErrorCode.UNKNOWN_PRODUCER : ErrorCode.OUT_OF_ORDER_SEQUENCE, -1, false);

@@ -65,6 +65,11 @@ final class LeaderProduceHandler {
         }
     }
 
+    /** Fails the requests with acks=1 that wait for their fsync, because their batches may never have been written. */
+    void storageFailed(String reason, List<ReplicaEffect> effects) {
+        unreadable.drain(request -> refuse(request.requestId, ErrorCode.STORAGE_ERROR, reason, effects));
+    }
+
     /** Fails the waiting requests with {@code OUTCOME_UNKNOWN} and the next leader's id, when the leadership ends. */
     void depose(PartitionLeaderAndIsr newest, List<ReplicaEffect> effects) {
         configuration = newest;
@@ -167,8 +172,8 @@ final class LeaderProduceHandler {
     }
 
     /**
-     * Returns true if a commit needs only this leader's fsync. Kafka's producers can then read a record as soon as it is
-     * acknowledged, even with acks=1, and applications rely on that.
+     * Returns true if a commit needs only this leader's fsync. Even with acks=1, a record can then be read as soon as it is
+     * acknowledged, and survives a kill of the process. Applications rely on both, as they do with Kafka.
      */
     private boolean commitsAlone() {
         return configuration.isrSize() == 1 && configuration.minimum() <= 1;

@@ -83,6 +83,11 @@ final class LeaderRole {
         transferTrigger.configure(newer, nowMs);
     }
 
+    /** Comes before {@link #depose} if the replica stops because of a failure. */
+    void storageFailed(String reason, List<ReplicaEffect> effects) {
+        writes.storageFailed(reason, effects);
+    }
+
     /** Ends the leadership, and fails all waiting requests. */
     void depose(PartitionLeaderAndIsr newest, List<ReplicaEffect> effects) {
         writes.depose(newest, effects);

@@ -268,6 +268,9 @@ public final class PartitionReplica {
 
     private void fail(String reason, List<ReplicaEffect> effects) {
         failure = reason;
+        if (leader != null) {
+            leader.storageFailed(reason, effects);
+        }
         stopLeading(effects);
         stopFollowing(effects);
     }

@@ -32,9 +32,8 @@ final class LeaderProduceHandlerTest {
         assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER_READABLE))).isTrue();
     }
 
-    /** The gRPC stream guards only batches with acks=all against a stalled partition. */
     @Test
-    void theAcksLeaderOfTheSdkNeverWaits() {
+    void theBrokersOwnWritesNeverWait() {
         leadAlone(1);
 
         assertThat(isAnswered(f.produce(1, RequiredAcks.LEADER))).isTrue();
@@ -98,6 +97,16 @@ final class LeaderProduceHandlerTest {
         assertThat(f.effects)
                 .filteredOn(effect -> effect instanceof ReplicaEffect.Complete done && done.requestId() == failed)
                 .hasSize(1);
+    }
+
+    @Test
+    void aBatchThatWaitsWhileTheStorageFailsIsNotAcknowledged() {
+        leadAlone(1);
+        long request = f.produce(1, RequiredAcks.LEADER_READABLE);
+
+        f.turn(new ReplicaEvent.StorageFailed("the disk is gone"));
+
+        assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Refused.class);
     }
 
     private void leadAlone(int partitionEpoch) {

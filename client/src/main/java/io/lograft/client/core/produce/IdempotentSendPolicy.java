@@ -1,11 +1,12 @@
 package io.lograft.client.core.produce;
 
+import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
  * The rules of an idempotent producer. A failed batch would leave a sequence gap, so later batches continue under a new
- * identity (id and epoch). An uncertain batch is never sent under another identity, because the leader would not
- * recognize it as a duplicate. Owned by: client loop.
+ * identity (id and epoch). An uncertain batch is sent under another identity only to a leader that is known to lack it,
+ * because no other one would recognize it as a duplicate. Owned by: client loop.
  */
 final class IdempotentSendPolicy implements SendPolicy {
     private final int inFlightMax;
@@ -50,6 +51,16 @@ final class IdempotentSendPolicy implements SendPolicy {
     @Override
     public void assignSequences(ProducerBatch batch) {
         sequences.assign(batch);
+    }
+
+    /**
+     * A leader that finds the oldest batch out of order has lost acknowledged records, as it may with acks=leader. It
+     * would call a batch that it has a duplicate, so it has neither this one nor a later one.
+     */
+    @Override
+    public boolean isFixedByRestart(ProducerBatch batch, ErrorCode code, boolean isOldest) {
+        return (isOldest && code == ErrorCode.OUT_OF_ORDER_SEQUENCE)
+                || SendPolicy.super.isFixedByRestart(batch, code, isOldest);
     }
 
     @Override

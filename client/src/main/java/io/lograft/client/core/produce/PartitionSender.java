@@ -49,6 +49,9 @@ public final class PartitionSender {
     /** Null unless an invariant is broken. From then on every record fails with this, even in a new transaction. */
     private Failure violation;
 
+    /** The uncertain batches that have got new sequences because this leader lacks them. Another leader may have them. */
+    private List<ProducerBatch> renumbered = List.of();
+
     /** True if all brokers support batches with sequence gaps. */
     private boolean supportsGaps;
 
@@ -80,7 +83,7 @@ public final class PartitionSender {
 
     private void handle(PartitionSenderEvent event, long nowMs, List<PartitionSenderEffect> effects) {
         switch (event) {
-            case PartitionSenderEvent.LeaderIs leaderIs -> onLeader(leaderIs);
+            case PartitionSenderEvent.LeaderIs leaderIs -> onLeader(leaderIs, effects);
             case PartitionSenderEvent.Acknowledged acknowledged ->
                 onAcknowledged(acknowledged.batch(), acknowledged.ack(), effects);
             case PartitionSenderEvent.Refused refused -> onRefused(refused, nowMs, effects);
@@ -143,7 +146,7 @@ public final class PartitionSender {
 
     // ---- leaders and their answers
 
-    private void onLeader(PartitionSenderEvent.LeaderIs now) {
+    private void onLeader(PartitionSenderEvent.LeaderIs now, List<PartitionSenderEffect> effects) {
         if (now.broker() == leader && now.epoch() == leaderEpoch) {
             return;
         }
@@ -152,6 +155,14 @@ public final class PartitionSender {
         }
         leader = now.broker();
         leaderEpoch = now.epoch();
+        if (renumbered.stream().anyMatch(unacknowledged::contains)) {
+            failAll(
+                    new Failure(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "partition " + partition + " has lost acknowledged records, and changed its leader again"),
+                    effects);
+        }
+        renumbered = List.of();
         if (leader != NO_LEADER) {
             // A new leader may learn of its role a moment after the client, which must not cost a long pause.
             failures = 0;
@@ -206,6 +217,11 @@ public final class PartitionSender {
         } else if (policy.isFixedByRestart(batch, code, isOldest)) {
             resendAll();
             policy.restartSequences(batch);
+            if (code == ErrorCode.OUT_OF_ORDER_SEQUENCE) {
+                renumbered = unacknowledged.toList().stream()
+                        .filter(ProducerBatch::isUncertain)
+                        .toList();
+            }
         } else if (code.isRetriable() || !isOldest) {
             // Even a permanent refusal is retried if it has overtaken the answer to an earlier batch. Giving up could
             // change the identity while that batch is uncertain.

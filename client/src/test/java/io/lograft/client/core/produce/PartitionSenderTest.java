@@ -447,6 +447,42 @@ class PartitionSenderTest {
     }
 
     @Test
+    void batchesBehindRecordsThatTheLeaderHasLostContinueUnderAnotherIdentity() {
+        List<ProducerBatch> behind = refuseBehindALostBatch();
+
+        assertThat(outcomes).containsExactly("record-0 at 0");
+        List<ProducerBatch> again = sent(on(new PartitionSenderEvent.IdentityGranted(SECOND)));
+        assertThat(again).isEqualTo(behind).allMatch(batch -> batch.identity.equals(SECOND));
+        assertThat(again).extracting(PartitionSenderTest::sequence).containsExactly(0, 1);
+
+        acknowledge(again.get(0), 0);
+        acknowledge(again.get(1), 1);
+        add("later");
+        assertThat(sent(on(new PartitionSenderEvent.LeaderIs(3, 2)))).hasSize(1);
+        assertThat(outcomes).containsExactly("record-0 at 0", "record-1 at 0", "record-2 at 1");
+    }
+
+    @Test
+    void batchesWithAnotherIdentityGoToNoLeaderThatMayHaveTheirFirstCopies() {
+        refuseBehindALostBatch();
+        on(new PartitionSenderEvent.IdentityGranted(SECOND));
+
+        assertThat(sent(on(new PartitionSenderEvent.LeaderIs(1, 2)))).isEmpty();
+
+        assertThat(outcomes).containsExactly("record-0 at 0", "record-1 OUTCOME_UNKNOWN", "record-2 OUTCOME_UNKNOWN");
+    }
+
+    /** The first leader acknowledges one of three batches, and the second leader has none. Returns the other two. */
+    private List<ProducerBatch> refuseBehindALostBatch() {
+        start();
+        List<ProducerBatch> inFlight = fill(3);
+        acknowledge(inFlight.get(0), 0);
+        on(new PartitionSenderEvent.LeaderIs(2, 1));
+        refuse(inFlight.get(1), ErrorCode.OUT_OF_ORDER_SEQUENCE);
+        return inFlight.subList(1, 3);
+    }
+
+    @Test
     void aDuplicateTooOldToBePlacedIsAcknowledgedWithoutOffset() {
         start();
         refuse(fill(1).get(0), ErrorCode.DUPLICATE_SEQUENCE);

@@ -45,6 +45,17 @@ class SenderSimulationTest {
         }
     }
 
+    /** As with acks=leader, a new leader has a part of its predecessor's log, or still its own from an earlier epoch. */
+    @Test
+    @Tag("seeded")
+    void nothingIsDoubledOrReorderedIfLeadersLoseRecords() {
+        for (long seed : TestSeeds.of(SEEDS).toArray()) {
+            World world = new World(seed);
+            world.losesRecords = true;
+            world.run();
+        }
+    }
+
     /** In these runs, the copy of a written batch is refused, the next batch is written, and its own copy is refused for good. */
     @ParameterizedTest
     @ValueSource(longs = {1798882772219L, 1798882902066L})
@@ -55,7 +66,7 @@ class SenderSimulationTest {
     /** A copy of a batch on its way to a broker. */
     private record Message(ProducerBatch batch, long correlationId, int epoch, ByteBuffer bytes) {}
 
-    /** What a record's outcome told. */
+    /** What a record's outcome told. The offset of an old duplicate is -1. */
     private record Told(int number, long offset) {}
 
     /** An event on its way back. */
@@ -68,12 +79,16 @@ class SenderSimulationTest {
         private final Random random;
         private final PartitionAccumulator source = new PartitionAccumulator(200, Compression.NONE);
         private final PartitionSender sender;
-        private final FakePartition log = new FakePartition(1);
+        /** The batches that each broker has appended, or has had when it began to lead. */
+        private final TreeMap<Integer, List<byte[]>> appended = new TreeMap<>();
+
         private final TreeMap<Integer, ArrayDeque<Message>> toBroker = new TreeMap<>();
         private final TreeMap<Integer, ArrayDeque<Reply>> toClient = new TreeMap<>();
         private final List<Told> acknowledged = new ArrayList<>();
         private final List<Integer> failed = new ArrayList<>();
         private final long deliveryMs;
+        private FakePartition log = new FakePartition(1);
+        private boolean losesRecords;
         private long nowMs = 1_000_000;
         private long wakeMs = Long.MAX_VALUE;
         private int leader = 1;
@@ -99,6 +114,7 @@ class SenderSimulationTest {
             for (int broker = 1; broker <= 3; broker++) {
                 toBroker.put(broker, new ArrayDeque<>());
                 toClient.put(broker, new ArrayDeque<>());
+                appended.put(broker, new ArrayList<>());
             }
         }
 
@@ -152,12 +168,12 @@ class SenderSimulationTest {
             if (broker != leader || message.epoch() < epoch) {
                 refuse(broker, message, ErrorCode.NOT_LEADER);
             } else if (fault == ErrorCode.OUTCOME_UNKNOWN) {
-                ErrorCode code = log.append(message.bytes().array()).code();
+                ErrorCode code = append(message).code();
                 refuse(broker, message, code == ErrorCode.NONE ? fault : code);
             } else if (fault != ErrorCode.NONE) {
                 refuse(broker, message, fault);
             } else {
-                FakePartition.Outcome outcome = log.append(message.bytes().array());
+                FakePartition.Outcome outcome = append(message);
                 if (outcome.code() == ErrorCode.NONE) {
                     ProducerBatchAck ack = new ProducerBatchAck(
                             PARTITION, outcome.baseOffset(), epoch, -1, 1, 1, outcome.isDuplicate());
@@ -166,6 +182,14 @@ class SenderSimulationTest {
                     refuse(broker, message, outcome.code());
                 }
             }
+        }
+
+        private FakePartition.Outcome append(Message message) {
+            FakePartition.Outcome outcome = log.append(message.bytes().array().clone());
+            if (outcome.code() == ErrorCode.NONE && !outcome.isDuplicate()) {
+                appended.get(leader).add(message.bytes().array());
+            }
+            return outcome;
         }
 
         private ErrorCode drawFault() {
@@ -217,12 +241,26 @@ class SenderSimulationTest {
 
         private void moveLeader() {
             if (random.nextInt(5) == 0) {
+                List<byte[]> former = appended.get(leader);
                 leader = 1 + random.nextInt(3);
                 epoch++;
+                if (losesRecords) {
+                    continueAfterLoss(former);
+                }
                 if (random.nextBoolean()) {
                     on(new PartitionSenderEvent.LeaderIs(leader, epoch));
                 }
             }
+        }
+
+        private void continueAfterLoss(List<byte[]> former) {
+            checkOrder();
+            if (random.nextInt(3) > 0) {
+                int keptCount = Math.max(0, former.size() - random.nextInt(4));
+                appended.put(leader, new ArrayList<>(former.subList(0, keptCount)));
+            }
+            log = new FakePartition(1);
+            appended.get(leader).forEach(batch -> log.append(batch.clone()));
         }
 
         private void on(PartitionSenderEvent event) {
@@ -253,14 +291,25 @@ class SenderSimulationTest {
         }
 
         private void check() {
-            List<Integer> inLog = log.records().stream().map(World::value).toList();
-            String replay = "replay with -Dtests.seed=" + seed;
-            assertThat(acknowledged.size() + failed.size()).as(replay).isEqualTo(RECORDS);
-            assertThat(inLog).as(replay).doesNotHaveDuplicates();
-            assertThat(inLog).as(replay).isSorted();
-            for (Told told : acknowledged) {
-                assertThat(inLog.get((int) told.offset())).as(replay).isEqualTo(told.number());
+            List<Integer> inLog = checkOrder();
+            assertThat(acknowledged.size() + failed.size()).as(replay()).isEqualTo(RECORDS);
+            if (!losesRecords) {
+                for (Told told : acknowledged) {
+                    int offset = inLog.indexOf(told.number());
+                    assertThat(offset).as(replay()).isNotNegative();
+                    assertThat(told.offset()).as(replay()).isIn((long) offset, -1L);
+                }
             }
+        }
+
+        private List<Integer> checkOrder() {
+            List<Integer> inLog = log.records().stream().map(World::value).toList();
+            assertThat(inLog).as(replay()).doesNotHaveDuplicates().isSorted();
+            return inLog;
+        }
+
+        private String replay() {
+            return "replay with -Dtests.seed=" + seed;
         }
 
         private static int value(DecodedRecord record) {
@@ -276,7 +325,7 @@ class SenderSimulationTest {
 
             @Override
             public void acknowledged(ProducerBatchAck ack, int index) {
-                acknowledged.add(new Told(number, ack.baseOffset() + index));
+                acknowledged.add(new Told(number, ack.baseOffset() < 0 ? -1 : ack.baseOffset() + index));
             }
 
             @Override

@@ -224,7 +224,7 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
 
     private static RequiredAcks acks(ProduceBatch request) {
         return switch (request.getAcks()) {
-            case ACKS_LEADER -> RequiredAcks.LEADER;
+            case ACKS_LEADER -> RequiredAcks.LEADER_READABLE;
             case ACKS_NONE -> RequiredAcks.NONE;
             case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> RequiredAcks.ALL;
         };

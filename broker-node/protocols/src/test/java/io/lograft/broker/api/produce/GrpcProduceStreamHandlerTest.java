@@ -169,6 +169,17 @@ final class GrpcProduceStreamHandlerTest {
     }
 
     @Test
+    void aLeaderThatCommitsAloneAcknowledgesAcksLeaderAfterItsFsync() {
+        Writer writer = new Writer();
+        writer.acks = Acks.ACKS_LEADER;
+        writer.send(BATCH);
+
+        work();
+
+        assertThat(writer.results().map(ProduceResult::getReplicasFlushed)).containsExactly(1);
+    }
+
+    @Test
     void aStalledPartitionHoldsUpNeitherItsStreamNorOthers() {
         Writer stalled = new Writer();
         while (stalled.isAsked()) {
