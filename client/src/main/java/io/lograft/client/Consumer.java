@@ -82,10 +82,11 @@ public final class Consumer implements AutoCloseable {
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
         this.lastPoll = new ConsumerLastPoll(assigned);
+        ConsumerPollLoopSends sends = new ConsumerPollLoopSends(session);
         this.group = groupId == null
                 ? null
                 : new ConsumerRebalanceHandler(
-                        session, assigned, lastPoll, this::signalStep, groupId, options, requestTimeoutMs);
+                        session, assigned, lastPoll, sends, this::signalStep, groupId, options, requestTimeoutMs);
         if (group != null) {
             group.reportCreditBy(memory::isOutOfCredit);
         }
@@ -93,9 +94,10 @@ public final class Consumer implements AutoCloseable {
         this.feed = new ConsumerPoller(
                 runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory), warnings);
         this.telemetry = new ConsumerTelemetry(session, assigned, groupId == null ? "" : groupId);
-        this.lifecycle = new ConsumerLifecycle(session, runtime, feed, group, lastPoll, warnings);
-        this.polls = new ConsumerPollHandler(feed, group, assigned, manual, lastPoll, warnings, telemetry, lifecycle);
-        this.committer = new ConsumerCommitter(session, this::group, lastPoll, lifecycle, requestTimeoutMs);
+        this.lifecycle = new ConsumerLifecycle(session, runtime, feed, group, lastPoll, sends, warnings);
+        this.polls =
+                new ConsumerPollHandler(feed, group, assigned, manual, lastPoll, sends, warnings, telemetry, lifecycle);
+        this.committer = new ConsumerCommitter(session, this::group, lastPoll, sends, lifecycle, requestTimeoutMs);
         runtime.onNewTopic(feed::signalStep);
     }
 
@@ -154,16 +156,16 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Stops reading all partitions. A group member leaves its group, after a commit and
-     * {@link RebalanceListener#onRevoked}.
+     * {@link RebalanceListener#onRevoked}. Like {@link #close}, it does not confirm the last poll.
      */
     public void unsubscribe() {
         lifecycle.enter();
         try {
             if (group != null) {
-                long assumedCount = lastPoll.beforeLeaving();
+                int leftCount = lastPoll.beforeLeaving();
                 if (group.isSubscribed()) {
                     group.unsubscribe(requestTimeoutMs);
-                    warnings.committedUnconfirmed(group, assumedCount);
+                    warnings.leftUnconfirmed(group, leftCount);
                 }
             }
         } finally {
@@ -356,19 +358,12 @@ public final class Consumer implements AutoCloseable {
      * list is empty after a timeout, a {@link #wakeup} or an interrupt. An interrupt's flag stays set, and if the next
      * poll is interrupted too, it throws CancellationException.
      *
-     * <p>A group's consumer notes which records you take out of the list, and commits none that you have not seen:
+     * <p>In a group, only your next poll or {@link #commit()} confirms that you have handled the list. Closing does not,
+     * so commit before you close, or the list is delivered again. If you leave a loop over the list early, the next
+     * poll returns the rest again, unless you have paused their partitions.
      *
-     * <ul>
-     *   <li>If you leave a loop over the list early, the next poll returns the rest again, unless you have paused
-     *       their partitions.
-     *   <li>If you close the consumer instead, the rest is not committed, nor is the record at which you left.
-     *   <li>If you copy the list, you have seen all its records.
-     * </ul>
-     *
-     * <p>Your next poll or {@link #commit()} confirms that you have handled the list. Until then, closing commits
-     * nothing of it if its {@code forEach} or a stream of it has thrown, or if your thread is still working while
-     * another one closes the consumer. The consumer cannot see any other failure, so it then commits the records that
-     * you have seen, and warns. {@link #processBatches} has no such risk.
+     * <p>Every commit first waits for the records that the polling thread has sent with the SDK's producers. If such a
+     * send has failed and you have not handled that, the consumer commits nothing more, and each poll throws.
      *
      * <p>Throws {@link LograftException} if the application has to decide: OFFSET_OUT_OF_RANGE with
      * {@link OffsetReset#ERROR}, LOG_TRUNCATED, CORRUPT_BATCH, RECORDS_DAMAGED or UNKNOWN_TOPIC. The partition keeps its position, and
@@ -390,7 +385,7 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Returns a list of these items that stands for the last poll, for a wrapper that converts records. The consumer
-     * then commits by what the application takes out of that list. The records that a loop over the former list has not
+     * then watches the application's loop over that list. The records that a loop over the former list has not
      * reached are read again. See {@link #poll}.
      *
      * @param items the converted records in their order, without those that the wrapper has sought back to
@@ -419,9 +414,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Returns an iterable that polls as needed, and waits for more records until the consumer is closed or its thread
-     * is interrupted. A commit, including that of {@link #close}, covers the records up to the one for which
-     * {@code hasNext} was last true. In a for loop, that is the current record, even if the loop throws. So use
-     * {@link #process} or {@code forEach} if your handler can fail.
+     * is interrupted. A record is confirmed when you ask for the next one, or call {@link #commit()}. So if you
+     * leave the loop by {@code break} or an exception, and close the consumer, the current record is delivered again.
      */
     public Iterable<ConsumerRecord> records() {
         return new ConsumerPollIterable(this);
@@ -430,9 +424,17 @@ public final class Consumer implements AutoCloseable {
     /**
      * Returns a publisher of the records for one subscriber, with backpressure. From the subscription on, a dedicated
      * daemon thread owns the consumer. Cancelling closes the consumer, and closing the consumer completes the
-     * subscriber. If the subscriber throws, that record and those after it are not committed.
+     * subscriber.
+     *
+     * <p>A subscriber may buffer records, so the consumer cannot know which are handled. A group's consumer therefore
+     * needs an {@link ConsumerOptions#autoCommit} of zero, and you commit in {@code onNext}. Throws
+     * IllegalStateException otherwise.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
+        if (group != null && group.commitsAutomatically()) {
+            throw new IllegalStateException("a publisher cannot know which records its subscriber has handled;"
+                    + " use process or processBatches, or set autoCommit(Duration.ZERO) and commit in onNext");
+        }
         return new ConsumerFlowPublisher(this);
     }
 
@@ -465,8 +467,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Commits the positions of all partitions, and waits. In a loop over a poll's records, it commits up to the current
-     * one. In a handler of {@link #processBatches}, it commits only the earlier lists. Throws {@link LograftException}
-     * on failure.
+     * one. In a handler of {@link #processBatches}, it commits only the earlier lists. Every commit first waits for the
+     * sends of the polling thread. Throws {@link LograftException} if one of them, or the commit, has failed.
      */
     public void commit() {
         commit(committer.confirmedPositions());
@@ -486,14 +488,17 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Like {@link #commit()} without waiting. Commits reach the coordinator in the order in which they were made. */
+    /**
+     * Like {@link #commit()}, but waits only for the polling thread's sends, and not for the coordinator. Commits reach
+     * the coordinator in the order in which they were made.
+     */
     public CompletableFuture<Void> commitAsync() {
         return commitAsync(committer.confirmedPositions());
     }
 
     /**
-     * Like {@link #commit(Map)} without waiting. The future fails with {@link LograftException}; dependent stages run
-     * on the client's network thread, and must not block.
+     * Like {@link #commit(Map)} without waiting for the coordinator. The future fails with {@link LograftException};
+     * dependent stages run on the client's network thread, and must not block.
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         lifecycle.enter();
@@ -556,6 +561,7 @@ public final class Consumer implements AutoCloseable {
     public GroupGeneration groupGeneration(Collection<TopicPartition> partitions) {
         lifecycle.enter();
         try {
+            committer.awaitSends();
             return group().generation(partitions);
         } finally {
             lifecycle.leave();
@@ -596,9 +602,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Commits (see {@link ConsumerOptions#autoCommit}), leaves the group, and ends the fetch sessions. If another
-     * thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
-     * If another thread is handling the list of a poll, it gets a second to finish, or that list is not committed.
+     * Commits the confirmed records (see {@link ConsumerOptions#autoCommit} and {@link #poll}), leaves the group, and
+     * ends the fetch sessions. If another thread is in {@link #poll}, wakes it first. If that poll does not return within a second, nothing is committed.
+     * If another thread is handling the list of a poll, it gets a second to confirm it.
      * If another thread is closing the consumer already, waits up to 30 seconds for that.
      * {@link #process} finishes its current record first. If its handler or a callback calls this method, it returns at once.
      */

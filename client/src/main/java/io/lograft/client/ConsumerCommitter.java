@@ -14,6 +14,7 @@ final class ConsumerCommitter {
     private final Supplier<ConsumerRebalanceHandler> group;
 
     private final ConsumerLastPoll lastPoll;
+    private final ConsumerPollLoopSends sends;
     private final ConsumerLifecycle lifecycle;
     private final long requestTimeoutMs;
 
@@ -21,11 +22,13 @@ final class ConsumerCommitter {
             Session session,
             Supplier<ConsumerRebalanceHandler> group,
             ConsumerLastPoll lastPoll,
+            ConsumerPollLoopSends sends,
             ConsumerLifecycle lifecycle,
             long requestTimeoutMs) {
         this.session = session;
         this.group = group;
         this.lastPoll = lastPoll;
+        this.sends = sends;
         this.lifecycle = lifecycle;
         this.requestTimeoutMs = requestTimeoutMs;
     }
@@ -51,11 +54,21 @@ final class ConsumerCommitter {
         return lastPoll.seenPositions();
     }
 
+    /** Waits for the sends of the poll loop or of the handlers, and throws if one of them has failed. */
+    void awaitSends() {
+        sends.awaitOrThrow();
+        ConsumerProcessLoop processing = lifecycle.processing();
+        if (processing != null && processing.isOnItsThread()) {
+            processing.beforeHandlersCommit();
+        }
+    }
+
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         if (session.isInLoop()) {
             throw new IllegalStateException("a callback must not wait for the consumer that runs it");
         }
         offsets.keySet().forEach(partition -> group.get().checkKnown(partition));
+        awaitSends();
         lastPoll.committed(offsets);
         Failure failure = group.get().commit(offsets, requestTimeoutMs).join();
         if (failure != null) {
@@ -64,6 +77,7 @@ final class ConsumerCommitter {
     }
 
     CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        awaitSends();
         lastPoll.committed(offsets);
         return group.get().commit(offsets, requestTimeoutMs).thenAccept(failure -> {
             if (failure != null) {

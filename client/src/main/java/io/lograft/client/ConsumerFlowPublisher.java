@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
@@ -8,9 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls one
- * requested record at a time, so a commit never covers a record that the subscriber has not received, or has received
- * after it cancelled. It
- * handles rebalances even without demand. Any thread may subscribe, request and cancel.
+ * requested record at a time, so a commit in {@code onNext} never covers a record that the subscriber has not received.
+ * It handles rebalances even without demand. Any thread may subscribe, request and cancel.
  */
 final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -78,9 +78,10 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
         private void run() {
             try (consumer) {
                 while (!isCancelled()) {
-                    PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, awaitDemand() ? 1 : 0));
+                    List<ConsumerRecord> polled = consumer.poll(POLL, awaitDemand() ? 1 : 0);
                     if (!polled.isEmpty() && !isCancelled()) {
-                        deliver(polled);
+                        subscriber.onNext(polled.getFirst());
+                        servedOne();
                     }
                 }
             } catch (RuntimeException e) {
@@ -92,15 +93,6 @@ final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
                 } else {
                     subscriber.onError(e);
                 }
-            }
-        }
-
-        private void deliver(PolledRecords<ConsumerRecord> polled) {
-            polled.forEach(subscriber::onNext);
-            servedOne();
-            // Reactive libraries catch their subscriber's exception and cancel, so a return says nothing then.
-            if (!isCancelled()) {
-                polled.confirm();
             }
         }
 

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Keeps a consumer from committing the records of its last poll that the application has not seen. A poll moves the
- * positions past all its records, so this class moves them back where the application has stopped early. Owned by: the
- * consumer's thread, except for {@link #awaitHandling}.
+ * Keeps a consumer from committing the records of its last poll that the application has not confirmed. A poll moves the
+ * positions past all its records, so this class moves them back. Owned by: the consumer's thread, except for
+ * {@link #awaitConfirmation}.
  */
 final class ConsumerLastPoll {
-    private static final long HANDLING_WAIT_MS = 1_000;
+    private static final long CONFIRMATION_WAIT_MS = 1_000;
     private static final PolledRecords<ConsumerRecord> NONE = new PolledRecords<>(List.of(), Function.identity());
 
     private final AssignedPartitions assigned;
@@ -67,34 +67,18 @@ final class ConsumerLastPoll {
         rewind(firsts);
     }
 
-    /**
-     * Gives the thread that handles the list a second to finish, before another thread closes the consumer. After that,
-     * closing commits nothing of the list, because the close itself may make its handling fail. Returns false
-     * in that case.
-     */
-    boolean awaitHandling() {
-        boolean isOver = ApplicationThreads.await(() -> !records.isHandledByAnotherThread(), HANDLING_WAIT_MS);
-        if (!isOver) {
-            records.markUnfinished();
-        }
-        return isOver;
+    /** Gives the thread that has polled a second to confirm its list, before another thread closes the consumer. */
+    void awaitConfirmation() {
+        ApplicationThreads.await(() -> !records.awaitsAnotherThread(), CONFIRMATION_WAIT_MS);
     }
 
-    /**
-     * The application stops reading. The records that may be unhandled are left for the next reader. Returns the number
-     * of records that count as handled only because the application has seen them.
-     */
-    long beforeLeaving() {
-        PolledRecords<?> last = records;
-        Map<TopicPartition, OffsetAndMetadata> firsts = positionsBefore(last.unhandled());
-        long assumedCount = last.unconfirmed().stream()
-                .filter(this::isPending)
-                .filter(record -> !firsts.containsKey(record.topicPartition())
-                        || record.offset() < firsts.get(record.topicPartition()).offset())
-                .count();
-        rewind(firsts);
+    /** The application stops reading. Its unconfirmed records are left for the next reader. Returns their number. */
+    int beforeLeaving() {
+        List<ConsumerRecord> left =
+                records.unconfirmed().stream().filter(this::isPending).toList();
+        rewind(positionsBefore(left));
         records = NONE;
-        return assumedCount;
+        return left.size();
     }
 
     /** Returns the positions, without the records that the application's loop has not reached. */

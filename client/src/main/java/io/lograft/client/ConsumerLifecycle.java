@@ -20,6 +20,7 @@ final class ConsumerLifecycle {
     private final ConsumerRebalanceHandler group;
 
     private final ConsumerLastPoll lastPoll;
+    private final ConsumerPollLoopSends sends;
     private final ConsumerWarnings warnings;
     private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
@@ -40,12 +41,14 @@ final class ConsumerLifecycle {
             ConsumerPoller feed,
             ConsumerRebalanceHandler group,
             ConsumerLastPoll lastPoll,
+            ConsumerPollLoopSends sends,
             ConsumerWarnings warnings) {
         this.session = session;
         this.runtime = runtime;
         this.feed = feed;
         this.group = group;
         this.lastPoll = lastPoll;
+        this.sends = sends;
         this.warnings = warnings;
     }
 
@@ -112,9 +115,7 @@ final class ConsumerLifecycle {
         } else if (group != null && group.commitsAutomatically() && !session.isInLoop()) {
             isStopping = true;
             feed.wakeUp();
-            if (!lastPoll.awaitHandling()) {
-                warnings.stillHandling();
-            }
+            lastPoll.awaitConfirmation();
         }
     }
 
@@ -134,18 +135,33 @@ final class ConsumerLifecycle {
         }
         try {
             if (group != null && !isClosed) {
-                long assumedCount = isIn ? lastPoll.beforeLeaving() : 0;
-                // The network thread cannot wait for the sends of a handler, so it commits none of its records.
-                group.close(isIn && (processing == null || !session.isInLoop()));
-                warnings.committedUnconfirmed(group, assumedCount);
+                if (isIn) {
+                    commitAndLeave();
+                } else {
+                    group.close(false);
+                }
             }
         } finally {
             isClosed = true;
+            sends.end();
             runtime.close();
             feed.wakeUp(); // Where a listener closes it, inside a poll.
             if (isIn) {
                 guard.leave();
             }
+        }
+    }
+
+    private void commitAndLeave() {
+        int leftCount = lastPoll.beforeLeaving();
+        sends.beforeClosing();
+        // The network thread cannot wait for the sends of a handler, so it commits none of its records.
+        group.close(processing == null || !session.isInLoop());
+        if (processing == null) {
+            warnings.leftUnconfirmed(group, leftCount);
+        }
+        if (group.commitsAutomatically()) {
+            sends.unreportedFailure().ifPresent(warnings::leftUncommitted);
         }
     }
 }

@@ -19,6 +19,7 @@ final class ConsumerPollHandler {
     private final AssignedPartitions assigned;
     private final ConsumerManualAssignment manual;
     private final ConsumerLastPoll lastPoll;
+    private final ConsumerPollLoopSends sends;
     private final ConsumerWarnings warnings;
     private final ConsumerTelemetry telemetry;
     private final ConsumerLifecycle lifecycle;
@@ -32,6 +33,7 @@ final class ConsumerPollHandler {
             AssignedPartitions assigned,
             ConsumerManualAssignment manual,
             ConsumerLastPoll lastPoll,
+            ConsumerPollLoopSends sends,
             ConsumerWarnings warnings,
             ConsumerTelemetry telemetry,
             ConsumerLifecycle lifecycle) {
@@ -40,6 +42,7 @@ final class ConsumerPollHandler {
         this.assigned = assigned;
         this.manual = manual;
         this.lastPoll = lastPoll;
+        this.sends = sends;
         this.warnings = warnings;
         this.telemetry = telemetry;
         this.lifecycle = lifecycle;
@@ -52,6 +55,9 @@ final class ConsumerPollHandler {
         lastPoll.beforePoll();
         if (lifecycle.isStopping()) {
             throw new IllegalStateException("the consumer is closed");
+        }
+        if (lifecycle.processing() == null) {
+            sends.followThisThread();
         }
         int recordCount = 0;
         try {

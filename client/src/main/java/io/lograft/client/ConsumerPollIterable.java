@@ -25,7 +25,11 @@ final class ConsumerPollIterable implements Iterable<ConsumerRecord> {
 
             @Override
             public boolean tryAdvance(java.util.function.Consumer<? super ConsumerRecord> action) {
-                return records.handleNext(action);
+                if (!records.hasNext()) {
+                    return false;
+                }
+                action.accept(records.next());
+                return true;
             }
 
             @Override
@@ -33,10 +37,5 @@ final class ConsumerPollIterable implements Iterable<ConsumerRecord> {
                 return null;
             }
         };
-    }
-
-    @Override
-    public void forEach(java.util.function.Consumer<? super ConsumerRecord> action) {
-        spliterator().forEachRemaining(action);
     }
 }

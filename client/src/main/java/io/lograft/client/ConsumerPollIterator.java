@@ -48,16 +48,4 @@ final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
         }
         return polled.next();
     }
-
-    /**
-     * Passes the next record to the action, or returns false at the end. If the action throws, its record is left for
-     * the next reader when the consumer is closed.
-     */
-    boolean handleNext(java.util.function.Consumer<? super ConsumerRecord> action) {
-        if (!hasNext()) {
-            return false;
-        }
-        lastPoll.watch(() -> action.accept(polled.next()));
-        return true;
-    }
 }

@@ -48,6 +48,9 @@ final class ConsumerProcessLoop {
     private final Queue<Sending> sending = new ConcurrentLinkedQueue<>();
 
     private volatile List<ConsumerRecord> running = List.of();
+    /** The sends of the handler's current call; null between two calls. */
+    private HandlerSendTracker runningSends;
+
     private volatile boolean isStopped;
     private volatile Throwable sendFailure;
 
@@ -101,7 +104,6 @@ final class ConsumerProcessLoop {
         try (closing) {
             while (!isEnding()) {
                 PolledRecords<ConsumerRecord> polled = PolledRecords.of(consumer.poll(POLL, recordsMax));
-                polled.markUnfinished();
                 if (!polled.isEmpty() && !isEnding()) {
                     running = List.copyOf(polled);
                     handle(running);
@@ -131,6 +133,7 @@ final class ConsumerProcessLoop {
 
     private void handle(List<ConsumerRecord> records) {
         try (HandlerSendTracker sends = HandlerSendTracker.begin()) {
+            runningSends = sends;
             ClientTracer.ProcessSpan span = spans.apply(records);
             if (span == null) {
                 handler.handle(records);
@@ -142,6 +145,8 @@ final class ConsumerProcessLoop {
             }
         } catch (Exception e) {
             throw unchecked(e);
+        } finally {
+            runningSends = null;
         }
     }
 
@@ -155,6 +160,22 @@ final class ConsumerProcessLoop {
     void beforeCommit() {
         for (Sending next = sending.poll(); next != null; next = sending.poll()) {
             settle(next);
+        }
+    }
+
+    /** Before a handler's own commit, waits for all sends so far, and throws if one of them has failed. */
+    void beforeHandlersCommit() {
+        if (runningSends == null) {
+            return;
+        }
+        beforeCommit();
+        if (sendFailure != null) {
+            throw unchecked(sendFailure);
+        }
+        try {
+            runningSends.awaitUninterruptibly();
+        } catch (ExecutionException failed) {
+            throw unchecked(FutureErrors.unwrap(failed));
         }
     }
 

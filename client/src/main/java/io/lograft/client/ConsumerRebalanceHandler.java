@@ -47,6 +47,7 @@ final class ConsumerRebalanceHandler {
     private final Session session;
     private final AssignedPartitions reading;
     private final ConsumerLastPoll lastPoll;
+    private final ConsumerPollLoopSends sends;
     private final BlockingOffsetLookup offsetQueries;
     private final GroupMemberRuntime runtime;
     private final String groupId;
@@ -77,6 +78,7 @@ final class ConsumerRebalanceHandler {
             Session session,
             AssignedPartitions reading,
             ConsumerLastPoll lastPoll,
+            ConsumerPollLoopSends sends,
             Runnable onStep,
             String groupId,
             ConsumerOptions options,
@@ -84,6 +86,7 @@ final class ConsumerRebalanceHandler {
         this.session = session;
         this.reading = reading;
         this.lastPoll = lastPoll;
+        this.sends = sends;
         this.groupId = groupId;
         this.requestTimeoutMs = requestTimeoutMs;
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
@@ -199,6 +202,7 @@ final class ConsumerRebalanceHandler {
             autoCommitDueNs = System.nanoTime() + autoCommitNs;
             autoCommitPositions();
         }
+        sends.throwIfFailed();
     }
 
     /** Returns how long the next {@link #onPoll} can be delayed if the assignment does not change. */
@@ -352,7 +356,10 @@ final class ConsumerRebalanceHandler {
     private void commitPositions(Set<TopicPartition> partitions, long timeoutMs) {
         if (session.isInLoop()) {
             // A callback is closing the consumer. This thread sends the commit, so it cannot wait for it.
-            var _ = commit(changedPositions(partitions), timeoutMs);
+            Map<TopicPartition, OffsetAndMetadata> last = changedPositions(partitions);
+            if (!last.isEmpty()) {
+                var _ = commit(last, timeoutMs);
+            }
             return;
         }
         awaitAutoCommit();
@@ -365,6 +372,9 @@ final class ConsumerRebalanceHandler {
 
     private Map<TopicPartition, OffsetAndMetadata> changedPositions(Set<TopicPartition> partitions) {
         beforeCommit.run();
+        if (!sends.await()) {
+            return Map.of();
+        }
         Map<TopicPartition, OffsetAndMetadata> offsets = lastPoll.seenPositions();
         offsets.keySet().retainAll(partitions);
         offsets.entrySet()

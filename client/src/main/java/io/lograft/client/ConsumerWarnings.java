@@ -6,6 +6,7 @@ import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Amount;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
 import java.util.Map;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns when a problem has kept a consumer from reading for some time. Such a problem may still clear up, so
  * {@code poll} does not throw; without the warning it would return no records and no explanation. It also warns
- * of records that were deleted before the consumer had read them, or that it commits unconfirmed. Owned by: the
+ * of records that were deleted before the consumer had read them, or that it leaves uncommitted. Owned by: the
  * consumer's thread.
  */
 final class ConsumerWarnings {
@@ -46,19 +47,18 @@ final class ConsumerWarnings {
                 + " does not exist any more; reading continues at " + next);
     }
 
-    /** Warns if a close has committed records only because the application had taken them out of a poll's list. */
-    void committedUnconfirmed(ConsumerRebalanceHandler group, long recordCount) {
+    /** Warns if a consumer that commits automatically has left its group without the records of its last poll. */
+    void leftUnconfirmed(ConsumerRebalanceHandler group, int recordCount) {
         if (recordCount > 0 && group.commitsAutomatically()) {
-            listener.accept("closing commits " + Amount.of(recordCount, "record")
-                    + " of the last poll, whose handling may have failed; call commit() when you have handled a poll,"
-                    + " or use process or processBatches");
+            listener.accept(Amount.of(recordCount, "record")
+                    + " of the last poll will be delivered again, because closing confirms nothing;"
+                    + " call commit() when you have handled a poll, or use process or processBatches");
         }
     }
 
-    /** Warns that a close has given up waiting for the thread that has polled. The closing thread calls it. */
-    void stillHandling() {
-        listener.accept("the thread that has polled is still working, so the records of its last poll may be delivered"
-                + " again; call commit() when you have handled a poll, or use process or processBatches");
+    /** Warns that a consumer has left its group without a commit, for a reason that no call has thrown. */
+    void leftUncommitted(Failure reason) {
+        listener.accept(reason.message());
     }
 
     /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *     producer.send(ProducerRecord.of("orders", "key", "value"));
  *     Consumer consumer = cluster.consumer("billing").subscribe("orders");
  *     for (ConsumerRecord record : consumer.poll(Duration.ofSeconds(1))) { … }
+ *     consumer.commit();
  *     Admin admin = cluster.admin();
  * }
  * }</pre>

@@ -1,6 +1,5 @@
 package io.lograft.client;
 
-import io.lograft.client.transport.ApplicationThreads;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,14 +7,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.Spliterator;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The list that a poll of a group's consumer returns. It notes which records the application has taken out, so that
- * the consumer commits none that the application has not seen. It also notes whether their handling is known to have
- * succeeded, or known to be unfinished. Otherwise it behaves like an ArrayList.
+ * The list that a poll of a group's consumer returns. It notes how far a loop over it has come, so that neither the next
+ * poll nor a commit confirms the records that the loop has not reached. A note can only make the consumer repeat
+ * records: that a record was taken out never confirms it. Otherwise it behaves like an ArrayList.
  *
  * <p>Not thread-safe, but several threads may read it, as in a parallel stream. A note that the consumer's thread does
  * not see can only make it commit less.
@@ -26,19 +24,13 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     private final boolean[] isSeen;
     private final Thread poller = Thread.currentThread();
 
-    /** Whether the polling thread has begun a loop over the list: with an iterator, a stream or rising indexes. */
+    /** Whether the polling thread has begun a loop over the list: with a stream or rising indexes. */
     private boolean hasLoop;
-    /** Whether the application has asked for the size. For a program that only counts, that is all there is to see. */
-    private boolean isCounted;
-    /** Whether {@link #forEach} is in its action. */
-    private boolean isInForEach;
+    /** Whether the polling thread has asked for an iterator, so that it has a loop even if it has taken nothing. */
+    private boolean hasIterator;
     /** The items as they were polled; null while the list is unchanged. */
     private List<T> beforeChange;
 
-    /** The actions of {@code forEach} and of streams that are running now. */
-    private final AtomicInteger runningActions = new AtomicInteger();
-
-    private volatile boolean isUnfinished;
     private volatile boolean isConfirmed;
 
     PolledRecords(List<T> items, Function<? super T, ConsumerRecord> recordOf) {
@@ -56,25 +48,8 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     /** Returns the records that a loop has not reached, if the polling thread is in one or has left one early. */
     List<ConsumerRecord> restOfLoop() {
-        return hasLoop && isSeen.length > 0 && isSeen[0] ? recordsFrom(firstUnseen()) : List.of();
-    }
-
-    /**
-     * Returns the records that may be unhandled if the application stops now. That is the whole list if its handling has
-     * failed, or is still running on another thread, because the records that were seen may only have been collected.
-     * Otherwise it is those from the record at which a loop has ended early, because its handler may have thrown.
-     */
-    List<ConsumerRecord> unhandled() {
-        if (isConfirmed) {
-            return List.of();
-        }
-        if (isUnfinished || isHandledByAnotherThread() || (isPolledByAnotherThread() && runningActions.get() > 0)) {
-            return unconfirmed();
-        }
-        int firstUnseen = firstUnseen();
-        boolean isAllSeen = firstUnseen == isSeen.length && !isInForEach;
-        boolean isOnlyCounted = isCounted && !hasLoop && firstUnseen == 0;
-        return isAllSeen || isOnlyCounted ? List.of() : recordsFrom(Math.max(0, firstUnseen - 1));
+        boolean isInLoop = hasIterator || (hasLoop && isSeen.length > 0 && isSeen[0]);
+        return isInLoop ? recordsFrom(firstUnseen()) : List.of();
     }
 
     /** Returns all records as they were polled, or none once the list is confirmed. */
@@ -97,36 +72,14 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
         return beforeChange == null ? items : beforeChange;
     }
 
-    /** Returns true if the thread that has polled is not the caller, and is still working. Any thread may call it. */
-    boolean isHandledByAnotherThread() {
-        return isSeen.length > 0 && !isConfirmed && isPolledByAnotherThread() && ApplicationThreads.isWorking(poller);
-    }
-
-    private boolean isPolledByAnotherThread() {
-        return poller != Thread.currentThread();
-    }
-
-    /** Keeps the whole list from being committed by a close, unless it is confirmed later. Any thread may call it. */
-    void markUnfinished() {
-        isUnfinished = true;
+    /** Returns true if another thread than the caller has polled the list, and can still confirm it. Any thread may call it. */
+    boolean awaitsAnotherThread() {
+        return isSeen.length > 0 && !isConfirmed && poller != Thread.currentThread() && poller.isAlive();
     }
 
     /** Notes that all records are handled: their handler has returned, or the application has asked for more. */
     void confirm() {
         isConfirmed = true;
-    }
-
-    /** Runs the application's handling of some records. Notes that it is running, and whether it has thrown. */
-    void watch(Runnable handling) {
-        runningActions.incrementAndGet();
-        try {
-            handling.run();
-        } catch (Throwable e) {
-            markUnfinished();
-            throw e;
-        } finally {
-            runningActions.decrementAndGet();
-        }
     }
 
     private int firstUnseen() {
@@ -158,7 +111,6 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public int size() {
-        isCounted = true;
         return items.size();
     }
 
@@ -174,31 +126,22 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
 
     @Override
     public Iterator<T> iterator() {
-        noteLoop();
+        if (Thread.currentThread() == poller) {
+            hasIterator = true;
+        }
         return super.iterator();
     }
 
     @Override
     public Spliterator<T> spliterator() {
         noteLoop();
-        return new WatchedSpliterator(super.spliterator());
+        return super.spliterator();
     }
 
     private void noteLoop() {
         if (Thread.currentThread() == poller) {
             hasLoop = true;
         }
-    }
-
-    @Override
-    public void forEach(java.util.function.Consumer<? super T> action) {
-        watch(() -> {
-            for (T item : this) {
-                isInForEach = true;
-                action.accept(item);
-                isInForEach = false;
-            }
-        });
     }
 
     @Override
@@ -237,40 +180,5 @@ final class PolledRecords<T> extends AbstractList<T> implements RandomAccess {
     @Override
     public String toString() {
         return items.toString();
-    }
-
-    /** Lets the list learn of an exception in a stream. */
-    private final class WatchedSpliterator implements Spliterator<T> {
-        private final Spliterator<T> source;
-
-        WatchedSpliterator(Spliterator<T> source) {
-            this.source = source;
-        }
-
-        @Override
-        public boolean tryAdvance(java.util.function.Consumer<? super T> action) {
-            return source.tryAdvance(item -> watch(() -> action.accept(item)));
-        }
-
-        @Override
-        public void forEachRemaining(java.util.function.Consumer<? super T> action) {
-            watch(() -> source.forEachRemaining(action));
-        }
-
-        @Override
-        public Spliterator<T> trySplit() {
-            Spliterator<T> half = source.trySplit();
-            return half == null ? null : new WatchedSpliterator(half);
-        }
-
-        @Override
-        public long estimateSize() {
-            return source.estimateSize();
-        }
-
-        @Override
-        public int characteristics() {
-            return source.characteristics();
-        }
     }
 }

@@ -36,8 +36,8 @@ class ConsumerApplicationTest {
     private final FakeCluster fake = new FakeCluster(1);
     private final Lograft cluster = Lograft.connect(fake.bootstrap());
 
-    /** A way to use the list of a poll, and the offset that closing commits after it. */
-    record Use(String name, long committed, java.util.function.Consumer<List<ConsumerRecord>> program) {
+    /** A way to use the list of a poll. */
+    record Use(String name, java.util.function.Consumer<List<ConsumerRecord>> program) {
         @Override
         public String toString() {
             return name;
@@ -70,54 +70,46 @@ class ConsumerApplicationTest {
 
     static Stream<Use> uses() {
         return Stream.of(
-                new Use("a whole loop", 10, records -> loop(records, -1)),
-                new Use("a loop that throws", 4, records -> loop(records, 4)),
-                new Use("a loop that throws at once", 0, records -> loop(records, 0)),
-                new Use("a loop that is left at its last record", 10, records -> loop(records, 9)),
-                new Use("forEach that throws", 0, records -> records.forEach(record -> failAt(record, 4))),
-                new Use("forEach that throws last", 0, records -> records.forEach(record -> failAt(record, 9))),
-                new Use("a stream that throws", 0, records -> records.stream().forEach(record -> failAt(record, 4))),
-                new Use(
-                        "a parallel stream",
-                        10,
-                        records -> records.parallelStream().forEach(ConsumerRecord::offset)),
-                new Use("an index that throws", 4, records -> {
+                new Use("a whole loop", records -> loop(records, -1)),
+                new Use("a loop that throws", records -> loop(records, 4)),
+                new Use("a loop that throws at once", records -> loop(records, 0)),
+                new Use("a loop that is left at its last record", records -> loop(records, 9)),
+                new Use("forEach that throws", records -> records.forEach(record -> failAt(record, 4))),
+                new Use("forEach that throws last", records -> records.forEach(record -> failAt(record, 9))),
+                new Use("a stream that throws", records -> records.stream().forEach(record -> failAt(record, 4))),
+                new Use("a parallel stream", records -> records.parallelStream().forEach(ConsumerRecord::offset)),
+                new Use("an index that throws", records -> {
                     for (int i = 0; i < records.size(); i++) {
                         failAt(records.get(i), 4);
                     }
                 }),
-                new Use(
-                        "a stream that throws last",
-                        0,
-                        records -> records.stream().forEach(record -> failAt(record, 9))),
+                new Use("a stream that throws last", records -> records.stream().forEach(record -> failAt(record, 9))),
                 new Use(
                         "a parallel stream that throws",
-                        0,
                         records -> records.parallelStream().forEach(record -> failAt(record, 9))),
                 new Use(
                         "a stream that stops early",
-                        4,
                         records -> assertThat(records.stream().anyMatch(record -> record.offset() == 4))
                                 .isTrue()),
-                new Use("forEach that throws after a filter", 0, records -> {
+                new Use("forEach that throws after a filter", records -> {
                     records.removeIf(record -> record.offset() % 2 == 0);
                     records.forEach(record -> failAt(record, 9));
                 }),
-                new Use("a copy", 10, records -> loop(new ArrayList<>(records), -1)),
-                new Use("a count", 10, records -> assertThat(records.size()).isEqualTo(10)),
-                new Use("a sort", 10, records -> records.sort(Comparator.comparing(ConsumerRecord::valueText))),
-                new Use("a filter in place", 10, records -> records.removeIf(record -> record.offset() % 2 == 0)),
-                new Use("a failure before the loop", 0, records -> {}));
+                new Use("a copy", records -> loop(new ArrayList<>(records), -1)),
+                new Use("a count", records -> assertThat(records.size()).isEqualTo(10)),
+                new Use("a sort", records -> records.sort(Comparator.comparing(ConsumerRecord::valueText))),
+                new Use("a filter in place", records -> records.removeIf(record -> record.offset() % 2 == 0)),
+                new Use("a failure before the loop", records -> {}));
     }
 
     @ParameterizedTest
     @MethodSource("uses")
-    void closingCommitsNoRecordThatTheProgramHasNotSeen(Use use) {
+    void closingCommitsNothingOfTheLastList(Use use) {
         try (Consumer consumer = subscribe()) {
             ignoringFailure(() -> use.program().accept(firstPoll(consumer)));
         }
 
-        assertThat(fake.groups.committed(ORDERS)).isEqualTo(use.committed());
+        assertThat(fake.groups.committed(ORDERS)).isZero();
     }
 
     @Test
@@ -130,7 +122,7 @@ class ConsumerApplicationTest {
     }
 
     @Test
-    void aListenersCommitLeavesUnseenRecordsOutToo() {
+    void aListenersCommitDuringTheCloseLeavesTheLastListOutToo() {
         Consumer consumer = cluster.consumer(
                 "billing", ConsumerOptions.builder().autoCommit(Duration.ZERO).build());
         consumer.subscribe(List.of("orders"), new RebalanceListener() {
@@ -143,7 +135,7 @@ class ConsumerApplicationTest {
 
         cluster.close();
 
-        assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
+        assertThat(fake.groups.committed(ORDERS)).isZero();
     }
 
     static Stream<Use> loopsThatThrowAtTheFifthRecord() {
@@ -274,9 +266,10 @@ class ConsumerApplicationTest {
                         }
                     })
                     .isInstanceOf(HandlerFailure.class);
+            consumer.commit();
         }
 
-        assertThat(fake.groups.committed(ORDERS)).isEqualTo(4);
+        assertThat(fake.groups.committed(ORDERS)).isEqualTo(5);
     }
 
     @Test
@@ -372,7 +365,8 @@ class ConsumerApplicationTest {
     @Test
     void theListenerIsWarnedOfRecordsThatWereDeletedUnread() {
         try (Consumer first = subscribe()) {
-            ignoringFailure(() -> loop(firstPoll(first), 2));
+            ignoringFailure(() -> loop(firstPoll(first), 1));
+            first.commit();
         }
         fake.deleteRecordsBelow(ORDERS, 10);
         CompletableFuture<String> warning = new CompletableFuture<>();

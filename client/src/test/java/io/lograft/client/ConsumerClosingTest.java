@@ -9,6 +9,7 @@ import io.lograft.client.serde.TypedConsumer;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsumerClosingTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Duration SHORT = Duration.ofMillis(20);
-    private static final String STILL_WORKING = "the thread that has polled is still working";
+    private static final String TEN_LEFT = "10 records of the last poll will be delivered again";
+    private static final String ONE_LEFT = "1 record of the last poll will be delivered again";
 
     private final FakeCluster fake = new FakeCluster(1);
     private final Lograft cluster = Lograft.connect(fake.bootstrap());
@@ -65,12 +66,12 @@ class ConsumerClosingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"the consumer", "the connection", "unsubscribe", "with an interrupt"})
-    void theThreadThatHasPolledCommitsWhatItHasSeenAndIsWarned(String way) {
+    void noWayOfLeavingConfirmsAList(String way) {
         copyOfFirstPoll();
 
         close(way);
 
-        assertCommitted(10, "closing commits 10 records");
+        assertCommitted(0, TEN_LEFT);
     }
 
     @ParameterizedTest
@@ -95,7 +96,7 @@ class ConsumerClosingTest {
 
         closeInAnotherThread(way);
 
-        assertCommitted(0, STILL_WORKING);
+        assertCommitted(0, TEN_LEFT);
     }
 
     @Test
@@ -105,7 +106,7 @@ class ConsumerClosingTest {
 
         closeInAnotherThread("the consumer");
 
-        assertCommitted(0, STILL_WORKING);
+        assertCommitted(0, TEN_LEFT);
     }
 
     @Test
@@ -116,7 +117,7 @@ class ConsumerClosingTest {
             }
         }
 
-        assertCommitted(4, STILL_WORKING);
+        assertCommitted(4, ONE_LEFT);
     }
 
     @Test
@@ -172,23 +173,23 @@ class ConsumerClosingTest {
     }
 
     @Test
-    void theListOfAThreadThatHasEndedIsCommitted() throws InterruptedException {
+    void theListOfAThreadThatHasEndedIsNotCommitted() throws InterruptedException {
         Thread poller = new Thread(this::copyOfFirstPoll);
         poller.start();
         poller.join();
 
         consumer.close();
 
-        assertCommitted(10, "closing commits 10 records");
+        assertCommitted(0, TEN_LEFT);
     }
 
     @Test
-    void theListOfAnExecutorsFinishedTaskIsCommitted() {
+    void theListOfAnExecutorsFinishedTaskIsNotCommitted() {
         CompletableFuture.runAsync(this::copyOfFirstPoll, other).join();
 
         consumer.close();
 
-        assertCommitted(10, "closing commits 10 records");
+        assertCommitted(0, TEN_LEFT);
     }
 
     @Test
@@ -199,53 +200,39 @@ class ConsumerClosingTest {
 
         consumer.close();
 
+        assertCommitted(4, ONE_LEFT);
+    }
+
+    @Test
+    void theRecordAtWhichALoopOverAllRecordsIsLeftIsNotCommitted() {
+        for (ConsumerRecord record : consumer.records()) {
+            if (record.offset() == 4) {
+                break;
+            }
+        }
+
+        consumer.close();
+
+        assertCommitted(4, ONE_LEFT);
+    }
+
+    @Test
+    void aCommitLeavesOutARecordThatTheIteratorHasOnlyAnnounced() {
+        Iterator<ConsumerRecord> records = consumer.records().iterator();
+        for (int count = 0; records.hasNext() && count < 4; count++) {
+            records.next();
+        }
+
+        consumer.commit();
+
         assertCommitted(4);
     }
 
     @Test
-    void anActionOfAllRecordsThatClosesTheConsumerCommitsItsRecord() {
-        consumer.records().forEach(record -> {
-            if (record.offset() == 4) {
-                consumer.close();
-            }
-        });
-
-        assertCommitted(5, "closing commits 1 record ");
-    }
-
-    @Test
-    void noRecordAfterASubscribersCancellationIsCommitted() {
-        CompletableFuture<Thread> publisher = new CompletableFuture<>();
-        consumer.publisher().subscribe(new Flow.Subscriber<>() {
-            private Flow.Subscription subscription;
-
-            @Override
-            public void onSubscribe(Flow.Subscription given) {
-                subscription = given;
-                given.request(Long.MAX_VALUE);
-            }
-
-            @Override
-            public void onNext(ConsumerRecord record) {
-                if (record.offset() == 4) {
-                    subscription.cancel();
-                    publisher.complete(Thread.currentThread());
-                }
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                publisher.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onComplete() {}
-        });
-        while (publisher.join().isAlive()) {
-            Thread.onSpinWait();
-        }
-
-        assertCommitted(5, "closing commits 1 record ");
+    void aConsumerThatCommitsAutomaticallyHasNoPublisher() {
+        assertThatThrownBy(consumer::publisher)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("processBatches");
     }
 
     private void copyOfFirstPoll() {

@@ -217,6 +217,7 @@ class ConsumerGroupTest {
         Diary diary = new Diary();
         Consumer consumer = cluster.consumer("billing").subscribe(List.of("orders"), diary);
         readAll(consumer, 10);
+        consumer.poll(Duration.ZERO);
 
         consumer.close();
 
@@ -339,6 +340,7 @@ class ConsumerGroupTest {
             }
         });
         readAll(consumer, 10);
+        consumer.poll(Duration.ZERO);
 
         consumer.unsubscribe();
 
@@ -630,6 +632,7 @@ class ConsumerGroupTest {
         try (Consumer first = cluster.consumer("billing")) {
             first.assign(FIRST);
             readAll(first, 10);
+            first.poll(Duration.ZERO);
         }
         assertThat(fake.groups.commits())
                 .extracting(CommitOffsetsRequest::getGenerationId)

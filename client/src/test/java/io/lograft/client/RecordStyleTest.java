@@ -49,12 +49,22 @@ class RecordStyleTest {
         fake.close();
     }
 
+    private Flow.Publisher<ConsumerRecord> publisher() {
+        consumer.close();
+        consumer = cluster.consumer(
+                        "billing",
+                        ConsumerOptions.builder().autoCommit(Duration.ZERO).build())
+                .subscribe("orders");
+        return consumer.publisher();
+    }
+
     /** Keeps what it gets, and asks for nothing by itself. */
     private static final class Keeper implements Flow.Subscriber<ConsumerRecord> {
         private final BlockingQueue<ConsumerRecord> records = new LinkedBlockingQueue<>();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private Flow.Subscription subscription;
         private long throwsAt = -1;
+        private Runnable afterEach = () -> {};
 
         @Override
         public void onSubscribe(Flow.Subscription given) {
@@ -67,6 +77,7 @@ class RecordStyleTest {
                 throw new ArithmeticException("of the application");
             }
             records.add(record);
+            afterEach.run();
         }
 
         @Override
@@ -102,7 +113,7 @@ class RecordStyleTest {
         assertThat(consumer.records().iterator().next().offset()).isEqualTo(51);
         consumer.close();
 
-        assertThat(fake.groups.committed(PARTITION)).isEqualTo(52);
+        assertThat(fake.groups.committed(PARTITION)).isEqualTo(51);
     }
 
     @Test
@@ -118,7 +129,7 @@ class RecordStyleTest {
         assertThat(offsets).isEqualTo(offsets(0, 100));
         Iterator<ConsumerRecord> ended = consumer.records().iterator();
         assertThatThrownBy(ended::next).isInstanceOf(NoSuchElementException.class);
-        assertThat(fake.groups.committed(PARTITION)).isEqualTo(100);
+        assertThat(fake.groups.committed(PARTITION)).isEqualTo(99);
     }
 
     @Test
@@ -137,9 +148,9 @@ class RecordStyleTest {
     }
 
     @Test
-    void aSubscriberGetsNoMoreThanItAskedForAndOnlyThatIsCommitted() throws Exception {
+    void aSubscriberGetsNoMoreThanItAskedForAndNothingIsCommittedForIt() throws Exception {
         Keeper keeper = new Keeper();
-        consumer.publisher().subscribe(keeper);
+        publisher().subscribe(keeper);
 
         keeper.subscription.request(10);
         assertThat(keeper.take(10)).isEqualTo(offsets(0, 10));
@@ -150,15 +161,16 @@ class RecordStyleTest {
 
         keeper.subscription.cancel();
         awaitNoMember();
-        assertThat(fake.groups.committed(PARTITION)).isEqualTo(35);
+        assertThat(fake.groups.commits()).isEmpty();
         assertThat(keeper.end).isNotDone();
     }
 
     @Test
-    void theRecordAtWhichASubscriberThrowsIsLeftToTheNextMember() {
+    void aSubscribersCommitCoversTheRecordsThatItHasReceived() {
         Keeper keeper = new Keeper();
         keeper.throwsAt = 7;
-        consumer.publisher().subscribe(keeper);
+        keeper.afterEach = () -> consumer.commit();
+        publisher().subscribe(keeper);
 
         keeper.subscription.request(50);
 
@@ -170,7 +182,7 @@ class RecordStyleTest {
     void aSubscriberThatAsksForNothingStaysAMemberAndGivesUpPartitions() throws Exception {
         fake.addPartitions("orders", 2);
         Keeper keeper = new Keeper();
-        consumer.publisher().subscribe(keeper);
+        publisher().subscribe(keeper);
         while (fake.groups.memberCount() == 0) {
             Thread.onSpinWait();
         }
@@ -186,7 +198,7 @@ class RecordStyleTest {
     @Test
     void closingTheConsumerCompletesTheSubscriber() throws Exception {
         Keeper keeper = new Keeper();
-        consumer.publisher().subscribe(keeper);
+        publisher().subscribe(keeper);
         keeper.subscription.request(Long.MAX_VALUE);
         keeper.subscription.request(Long.MAX_VALUE);
         assertThat(keeper.take(100)).hasSize(100);
@@ -199,7 +211,7 @@ class RecordStyleTest {
     @Test
     void aDemandThatIsNoneIsRefused() {
         Keeper keeper = new Keeper();
-        consumer.publisher().subscribe(keeper);
+        publisher().subscribe(keeper);
         keeper.subscription.request(0);
 
         assertThatThrownBy(() -> keeper.end.get(10, TimeUnit.SECONDS))
@@ -222,7 +234,7 @@ class RecordStyleTest {
 
     @Test
     void thereIsOneSubscriber() {
-        Flow.Publisher<ConsumerRecord> publisher = consumer.publisher();
+        Flow.Publisher<ConsumerRecord> publisher = publisher();
         publisher.subscribe(new Keeper());
         Keeper second = new Keeper();
         publisher.subscribe(second);

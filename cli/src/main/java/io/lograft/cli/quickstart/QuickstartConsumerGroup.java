@@ -95,7 +95,7 @@ final class QuickstartConsumerGroup implements AutoCloseable {
                 }
                 localPartitionCount = member.assignment().size();
             }
-            var unused = member.commitAsync(); // Confirms the last poll, so that closing does not warn of it.
+            var unused = member.commitAsync(); // Confirms the last poll, which closing does not.
         }
     }
 

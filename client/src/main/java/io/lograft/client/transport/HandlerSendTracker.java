@@ -1,7 +1,9 @@
 package io.lograft.client.transport;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +15,22 @@ import java.util.concurrent.TimeoutException;
 /**
  * Tracks the records that an application produces while it handles a record of a queue or a group. The SDK waits
  * for these sends before it acknowledges or commits the handled record. Tracking is needed because a handler such as
- * {@code delivery -> producer.send(...)} silently discards the future of its send. Owned by: the handler's thread.
+ * {@code delivery -> producer.send(...)} silently discards the future of its send.
+ *
+ * <p>A tracker follows one thread at a time, and a send counts for all trackers that follow its thread. Thread-safe.
  */
 public final class HandlerSendTracker implements AutoCloseable {
-    private static final ThreadLocal<HandlerSendTracker> CURRENT = new ThreadLocal<>();
+    /** The trackers that follow a thread, or have followed it since it last looked. Null if there are none. */
+    private static final ThreadLocal<List<HandlerSendTracker>> FOLLOWERS = new ThreadLocal<>();
 
-    private final Deque<Send> sends = new ArrayDeque<>();
-    /** The tracker of the handler that has called this one's; null if there is none. */
-    private final HandlerSendTracker outer = CURRENT.get();
+    private static final int PRUNE_AT_MIN = 64;
+
+    /** Guarded by this tracker's lock, as is {@link #pruneAt}. */
+    private final List<Send> sends = new ArrayList<>();
+    /** The number of sends at which the settled ones are removed. */
+    private int pruneAt = PRUNE_AT_MIN;
+    /** Null while the tracker follows no thread. */
+    private volatile Thread followed;
 
     /**
      * One send. The application may cancel or complete its future, so that one does not tell the outcome.
@@ -98,26 +108,42 @@ public final class HandlerSendTracker implements AutoCloseable {
 
     private HandlerSendTracker() {}
 
+    /** Creates a tracker that follows no thread yet. */
+    public static HandlerSendTracker create() {
+        return new HandlerSendTracker();
+    }
+
     /** Collects the sends of this thread until it is closed. */
     public static HandlerSendTracker begin() {
-        HandlerSendTracker begun = new HandlerSendTracker();
-        CURRENT.set(begun);
+        HandlerSendTracker begun = create();
+        begun.followThisThread();
         return begun;
     }
 
-    /** Returns true if this thread runs a handler. */
-    public static boolean isTracking() {
-        return CURRENT.get() != null;
+    /** Collects the sends of this thread from now on, in place of any other thread's. */
+    public void followThisThread() {
+        if (followed != Thread.currentThread()) {
+            List<HandlerSendTracker> followers = isTracking() ? FOLLOWERS.get() : new ArrayList<>(1);
+            followed = Thread.currentThread();
+            followers.add(this);
+            FOLLOWERS.set(followers);
+        }
     }
 
-    /** Tracks a send, and returns the future for the application. Outside a handler, returns the given one. */
-    public static <T> CompletableFuture<T> track(CompletableFuture<T> sent) {
-        HandlerSendTracker current = CURRENT.get();
-        if (current == null) {
-            return sent;
+    /** Returns true if a tracker follows this thread. */
+    public static boolean isTracking() {
+        List<HandlerSendTracker> followers = FOLLOWERS.get();
+        if (followers == null) {
+            return false;
         }
-        while (!current.sends.isEmpty() && current.sends.getFirst().isSettled()) {
-            current.sends.removeFirst();
+        followers.removeIf(tracker -> tracker.followed != Thread.currentThread());
+        return !followers.isEmpty();
+    }
+
+    /** Tracks a send, and returns the future for the application. If no tracker follows, returns the given one. */
+    public static <T> CompletableFuture<T> track(CompletableFuture<T> sent) {
+        if (!isTracking()) {
+            return sent;
         }
         TrackedFuture<T> tracked = new TrackedFuture<>();
         CompletableFuture<Throwable> outcome = sent.handle((value, failure) -> {
@@ -128,18 +154,33 @@ public final class HandlerSendTracker implements AutoCloseable {
             }
             return failure;
         });
-        current.sends.addLast(new Send(outcome, tracked));
+        Send send = new Send(outcome, tracked);
+        FOLLOWERS.get().forEach(tracker -> tracker.add(send));
         return tracked;
+    }
+
+    private synchronized void add(Send send) {
+        if (sends.size() >= pruneAt) {
+            sends.removeIf(Send::isSettled);
+            pruneAt = Math.max(PRUNE_AT_MIN, 2 * sends.size());
+        }
+        sends.add(send);
+    }
+
+    private synchronized List<Send> unsettled() {
+        sends.removeIf(Send::isSettled);
+        return List.copyOf(sends);
     }
 
     /** Waits until each send is written or has failed, and throws the first failure that the handler has not handled. */
     public void await() throws InterruptedException, ExecutionException {
-        for (Send send : sends) {
+        for (Send send : unsettled()) {
             Throwable failure = send.outcome().get();
             if (failure != null
                     && !(send.given().hasFailureOfSend && send.given().isHandled())) {
                 throw new ExecutionException(failure);
             }
+            send.given().isObserved = true; // No later wait has to look at this send again.
         }
     }
 
@@ -164,20 +205,25 @@ public final class HandlerSendTracker implements AutoCloseable {
 
     /** Returns true if each send is written, or the handler has seen its failure. */
     public boolean isSettled() {
-        return sends.isEmpty() || sends.stream().allMatch(Send::isSettled);
+        return unsettled().isEmpty();
     }
 
     /** Returns true if each send is written or has failed. */
-    public boolean isDone() {
+    public synchronized boolean isDone() {
         return sends.stream().allMatch(send -> send.outcome().isDone());
     }
 
+    /** Returns a future that completes when each send so far is written or has failed. */
+    public CompletableFuture<Void> ended() {
+        return CompletableFuture.allOf(unsettled().stream().map(Send::outcome).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Collects no more sends. Any thread may call it. */
     @Override
     public void close() {
-        if (outer == null) {
-            CURRENT.remove();
-        } else {
-            CURRENT.set(outer);
+        followed = null;
+        if (!isTracking()) {
+            FOLLOWERS.remove();
         }
     }
 }

@@ -9,7 +9,6 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
-import io.lograft.client.RecordMetadata;
 import io.lograft.it.fixtures.Eventually;
 import java.io.File;
 import java.io.IOException;
@@ -129,12 +128,8 @@ public final class SdkApplicationMain {
         return results;
     }
 
-    /** A loop of the application's own has to wait for its sends. */
     private void send(ProducerRecord result) {
-        CompletableFuture<RecordMetadata> sent = producer.send(result);
-        if (client == Client.SDK_POLL_LOOP) {
-            sent.join();
-        }
+        var _ = producer.send(result);
     }
 
     /** Returns the results. */

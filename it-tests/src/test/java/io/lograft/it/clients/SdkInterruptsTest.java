@@ -140,6 +140,7 @@ class SdkInterruptsTest {
                         default -> {}
                     }
                 }
+                pollOnce(consumer); // Confirms the last record, so that closing commits it.
             }
         });
 

@@ -86,7 +86,8 @@ class ClassicGroupTest {
         pollUntil(members, seen, () -> seen.size() == 60);
         assertThat(seen.values()).as("each once, %s", assignors).containsOnly(1);
 
-        members.remove(0).close();
+        members.getFirst().commit();
+        members.removeFirst().close();
         pollUntil(
                 members,
                 seen,
