@@ -3,16 +3,13 @@ package com.example.shop;
 import io.lograft.client.Lograft;
 import io.lograft.client.NamedProducer;
 import io.lograft.client.ProducerRecord;
-import io.lograft.client.RecordMetadata;
 import io.lograft.model.TopicPartition;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -101,7 +98,6 @@ final class OutboxRelay {
 
     /** Returns the last number once all rows are acknowledged, or 0 without rows. If one fails, the relay ends. */
     private static long sendNumberedRows(Connection db, NamedProducer producer) throws SQLException {
-        List<CompletableFuture<RecordMetadata>> sends = new ArrayList<>();
         long last = 0;
         try (Statement select = db.createStatement()) {
             ResultSet rows = select.executeQuery("SELECT * FROM outbox WHERE seq IS NOT NULL ORDER BY seq");
@@ -109,10 +105,10 @@ final class OutboxRelay {
                 String key = rows.getString("record_key");
                 ProducerRecord record = ProducerRecord.of(Shop.ORDERS, key, rows.getString("record_value"));
                 last = rows.getLong("seq");
-                sends.add(producer.send(record.withPartition(partitionOf(key)), last));
+                // If a later row passed a refused one, the brokers could take that one for a repeat.
+                producer.send(record.withPartition(partitionOf(key)), last).join();
             }
         }
-        sends.forEach(CompletableFuture::join);
         return last;
     }
 

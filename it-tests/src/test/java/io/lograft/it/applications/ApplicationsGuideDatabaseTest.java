@@ -27,6 +27,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -133,22 +134,22 @@ class ApplicationsGuideDatabaseTest {
                                     .size()
                             == 2);
             insertSlowly(101, 1_000);
-            insert(1_001, 3_000);
+            insert(1_001, 1_600);
             await(
                     "a relay has rows",
                     () -> !sql("SELECT 1 FROM outbox WHERE seq IS NOT NULL").isEmpty() || isOutboxEmpty());
             old.signal("STOP");
             sql("SELECT pg_terminate_backend(" + connection + ")");
-            insertSlowly(3_001, 3_100);
+            insertSlowly(1_601, 1_700);
             old.signal("CONT");
-            insertSlowly(3_101, 3_200);
+            insertSlowly(1_701, 1_800);
             old.awaitFailure();
             awaitEmptyOutbox();
             late.commit();
         }
         awaitEmptyOutbox();
 
-        List<String> expected = new ArrayList<>(rows(1, 3_200));
+        List<String> expected = new ArrayList<>(rows(1, 1_800));
         expected.add("row 0");
         assertThat(written()).isEqualTo(expected);
     }
@@ -179,6 +180,23 @@ class ApplicationsGuideDatabaseTest {
         expected.addAll(rows(1, 10));
         expected.addAll(rows(21, 600));
         assertThat(written()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "python"})
+    void noRowPassesOneThatTheTopicRefuses(String language) throws Exception {
+        cluster.admin().alterTopic("orders", Map.of("max.message.bytes", "2000"), List.of());
+        insert(1, 20);
+        sql(
+                "UPDATE outbox SET payload = (SELECT string_agg(md5(n::TEXT), '') FROM generate_series(1, 500) AS n) WHERE id = 5");
+
+        assertThat(start(language, OUTBOX).awaitFailure()).contains("RECORD_TOO_LARGE");
+        assertThat(written()).isEqualTo(rows(1, 4));
+        sql("UPDATE outbox SET payload = 'row 5' WHERE id = 5");
+        start(language, OUTBOX);
+        awaitEmptyOutbox();
+
+        assertThat(written()).isEqualTo(rows(1, 20));
     }
 
     /** After a failover, the former primary's relay sends a higher number before this database's rows are sent. */
