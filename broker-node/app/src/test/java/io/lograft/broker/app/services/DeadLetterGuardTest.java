@@ -20,6 +20,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -227,9 +228,15 @@ final class DeadLetterGuardTest {
         assertThat(bench.run(secret, new QueuePartitionAdminOperation.Describe())
                         .blockedReason())
                 .contains("may not read this topic");
+        assertThat(bench.cluster.replica(secret).unserved().unserved())
+                .as("what the cluster's health is told")
+                .singleElement()
+                .matches(one -> one.flow().kind() == Problem.QUEUES_FAILING)
+                .matches(one -> one.cause().contains("may not read this topic"));
 
         assertThat(set("admin", Map.of(TOPIC, "eve-letters")).message()).isEmpty();
         bench.cluster.pass(2_000);
         assertThat(bench.cluster.replica(letters).view().highWatermark()).isEqualTo(1);
+        assertThat(bench.cluster.replica(secret).unserved().unserved()).isEmpty();
     }
 }

@@ -20,6 +20,7 @@ import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
+import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -89,6 +90,7 @@ public final class QueuePartitionCore {
         configure(policy, Long.MAX_VALUE);
         pages.forEach((number, bytes) -> QueueStatePageCodec.decode(number, bytes.duplicate(), unfinished));
         changes.clearScanned();
+        settlementHandler.noteLoaded();
     }
 
     /** Sets the queue's settings, and how many open records the broker has memory for. */
@@ -412,6 +414,17 @@ public final class QueuePartitionCore {
         prepareRecords(1, time.wallMs());
         return statusReporter.status(
                 shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, hasOwnProgress, time.wallMs());
+    }
+
+    /** Names the first record that has used up its attempts and is kept for lack of a dead-letter topic, or is empty. */
+    public String sparedReason() {
+        return settlementHandler
+                .firstSpared()
+                .map(
+                        record -> "offset " + record.offset + " has failed " + Amount.of(record.attempts, "attempt")
+                                + " and has lost its worker, so it is tried again after ever longer pauses."
+                                + " Fix the worker, or give the queue a dead-letter topic with lograft queue alter --dead-letter")
+                .orElse("");
     }
 
     private String blockedReason() {

@@ -7,14 +7,18 @@ import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -22,6 +26,9 @@ import java.util.function.UnaryOperator;
 /**
  * Applies the settlements (acknowledge, retry, reject or release) and lease renewals that a queue's workers send for
  * one partition. It also takes records back when a worker's lease on them expires, or the worker leaves.
+ *
+ * <p>A lost worker says nothing about its record, because another record may have killed it. So without a dead-letter
+ * topic, from which it could be redriven, a record outlasts its last attempt: it is <i>spared</i>, and pauses.
  */
 final class QueueSettlementHandler {
     private static final int REASON_CHARS_MAX = 200;
@@ -29,11 +36,17 @@ final class QueueSettlementHandler {
     /** A century, which keeps a due time from overflowing. */
     private static final long PAUSE_MS_MAX = 100 * 365 * 86_400_000L;
 
+    /** The pauses of a spared record, which keep one that kills its workers from doing so all the time. */
+    private static final Backoff SPARED_PAUSES = new Backoff(30_000, 3_600_000);
+
     private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueLeaseTracker leases;
     private final PendingDeadLetterTracker deadLetters;
     private final Supplier<QueueDeliverySettings> policy;
+
+    /** The spared records by offset, and some that have been finished since. */
+    private final NavigableSet<OpenQueueRecord> spared = new TreeSet<>(OpenQueueRecord.BY_OFFSET);
 
     QueueSettlementHandler(
             QueuePartitionLogView log,
@@ -152,12 +165,50 @@ final class QueueSettlementHandler {
         for (OpenQueueRecord record : records) {
             boolean mayHaveBegun = record.lane == null || failedKeys.add(record.lane);
             record.wasAbandoned |= mayHaveBegun;
-            if (mayHaveBegun && !isLastAttemptOnSharedWorker(record)) {
-                fail(record, QueueSettlement.BY_POLICY, reason, wallMs);
-            } else {
+            if (!mayHaveBegun || isLastAttemptOnSharedWorker(record)) {
                 giveBack(record);
+            } else if (isSparedAt(record.attempts + 1)) {
+                spare(record, reason, wallMs);
+            } else {
+                fail(record, QueueSettlement.BY_POLICY, reason, wallMs);
             }
         }
+    }
+
+    private boolean isSparedAt(int failedAttempts) {
+        return policy.get().deadLetterTopic().isEmpty()
+                && failedAttempts >= policy.get().retries().attemptsMax();
+    }
+
+    private void spare(OpenQueueRecord record, String reason, long wallMs) {
+        noteFailure(record, reason);
+        long pauseMs = SPARED_PAUSES.delayMs(
+                record.attempts + 1 - policy.get().retries().attemptsMax());
+        // Records that were lost together must not come back together, also if they have different leaders.
+        long spreadMs = new SplittableRandom(wallMs ^ (record.offset << 20)).nextLong(pauseMs / 2);
+        record.dueMs = wallMs + pauseMs + spreadMs;
+        unfinished.noteChanged(record);
+        spared.remove(record); // A finished record may have had the same offset.
+        spared.add(record);
+        giveBack(record);
+    }
+
+    /** Finds the spared records in the state that was loaded. */
+    void noteLoaded() {
+        unfinished.records().forEach(record -> {
+            if (record.sequence == 0 && isSparedAt(record.attempts)) {
+                spared.add(record);
+            }
+        });
+    }
+
+    /** Returns the first of the records that have outlasted their last attempt, and are still to be delivered. */
+    Optional<OpenQueueRecord> firstSpared() {
+        while (!spared.isEmpty()
+                && (spared.first().state() == OpenQueueRecord.State.DONE || spared.first().sequence != 0)) {
+            spared.removeFirst();
+        }
+        return spared.stream().findFirst();
     }
 
     /**

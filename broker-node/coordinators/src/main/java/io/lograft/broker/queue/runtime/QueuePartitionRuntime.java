@@ -14,9 +14,11 @@ import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.usage.UnservedRequestTracker.Flow;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.model.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -44,6 +46,8 @@ final class QueuePartitionRuntime {
     private final QueueMemoryBudget memory;
     private final CachingQueueLog log;
     private final DeadLetterWriter deadLetters;
+    private final Flow letterFlow;
+    private final Flow jobFlow;
 
     /** Until then a former leader's leases may run, if no worker has come yet. */
     private long formerLeasesEndMs;
@@ -72,6 +76,8 @@ final class QueuePartitionRuntime {
         core.loadRedriven(RedriveProgressCodec.progress(loaded.stored().getRedrivenList()));
         writer = new QueueStateWriter(term, core, loaded.stored(), wake);
         deadLetters = new DeadLetterWriter(term, core, loaded.stored().getIncarnation(), wake);
+        letterFlow = new Flow(Problem.QUEUES_FAILING, "dead letters of queue '" + term.queue + "'");
+        jobFlow = new Flow(Problem.QUEUES_FAILING, "records of queue '" + term.queue + "'");
         formerLeasesEndMs = loaded.isTakenOver() ? term.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
         formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? QueueStateWriter.LEADERSHIP_PROOF_MS : 0);
         leasesFromMs = formerProofEndMs;
@@ -154,7 +160,18 @@ final class QueuePartitionRuntime {
         }
         deadLetters.flush(policy.deadLetterTopic());
         writer.flush(time.nowMs());
+        report(letterFlow, deadLetters.blockedReason());
+        report(jobFlow, core.sparedReason());
         return time.nowMs() < leasesFromMs ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+    }
+
+    /** Tells the cluster's health why records stay in the queue. An empty reason ends the finding. */
+    private void report(Flow flow, String reason) {
+        if (reason.isEmpty()) {
+            partition.unserved().served(flow);
+        } else {
+            partition.unserved().failed(flow, reason);
+        }
     }
 
     /**
@@ -189,9 +206,12 @@ final class QueuePartitionRuntime {
         partition.traffic().fetched(bytes);
     }
 
-    /** Returns true if no write is in flight, so that the state can be unloaded. */
+    /** Returns true if no write is in flight and there is nothing to report, so that the state can be unloaded. */
     boolean isIdle() {
-        return writer.isIdle() && deadLetters.isIdle();
+        return writer.isIdle()
+                && deadLetters.isIdle()
+                && deadLetters.blockedReason().isEmpty()
+                && core.sparedReason().isEmpty();
     }
 
     /** See {@link CachingQueueLog#damage}. */

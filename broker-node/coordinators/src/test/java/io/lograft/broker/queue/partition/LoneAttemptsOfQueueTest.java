@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A record is never given up because of another record in the same worker. */
 final class LoneAttemptsOfQueueTest {
-    private final DrivenQueue queue = new DrivenQueue(DrivenQueue.policy(false, 2, 0, ""));
+    private final DrivenQueue queue = new DrivenQueue(DrivenQueue.policy(false, 2, 0, "dlq"));
     private final QueueLeaseHolder worker = DrivenQueue.sdk("worker");
 
     /** Asks until the partition gives no more, as a worker with free places does. */
@@ -55,7 +55,7 @@ final class LoneAttemptsOfQueueTest {
         }
 
         assertThat(accepted).containsExactly(0L, 1L, 2L, 4L, 5L, 6L, 7L);
-        assertThat(queue.status().dead()).isOne();
+        assertThat(queue.status().dying()).isOne();
     }
 
     @Test
@@ -84,10 +84,10 @@ final class LoneAttemptsOfQueueTest {
 
         crash();
 
-        assertThat(queue.status().dead()).isZero();
+        assertThat(queue.status().dying()).isZero();
         assertThat(queue.ask(worker, 1, WorkerIsolation.ALONE).ranges()).containsExactly(new QueueLeasedRange(0, 0, 2));
         crash();
-        assertThat(queue.status().dead()).isOne();
+        assertThat(queue.status().dying()).isOne();
     }
 
     @Test

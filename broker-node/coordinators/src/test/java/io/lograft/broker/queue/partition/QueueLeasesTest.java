@@ -169,6 +169,7 @@ final class QueueLeasesTest {
 
     @Test
     void aRecordThatKillsItsWorkersDiesAlone() {
+        queue.configure(DrivenQueue.policy(false, 5, 0, "dlq"));
         queue.log.appendMany(100, index -> null);
         Set<Long> accepted = new HashSet<>();
 
@@ -182,7 +183,7 @@ final class QueueLeasesTest {
         }
 
         assertThat(accepted).hasSize(99);
-        assertThat(queue.status().dead()).isEqualTo(1);
+        assertThat(queue.status().dying()).isEqualTo(1);
     }
 
     @Test
