@@ -142,12 +142,14 @@ class PlantedTroublesTest {
     }
 
     /**
-     * Its minute passes during other troubles, which spare broker 1. A coordinator looks for old offsets once a minute, so one that
-     * takes over after the commit finds them at its first look.
+     * Its minutes pass during other troubles, which spare broker 1. A coordinator looks for old offsets once a minute. One that
+     * takes over after the commit finds them at its first look, and knows at its second that their record is deleted.
      */
     private void abandonAGroup() {
         topic("quiet", 1);
         operator.runs("group reset-offsets abandoned --topic quiet --to-earliest");
+        write(ProducerRecord.of("quiet", "never read"));
+        operator.runs("topic delete-records quiet:0 --before 1");
         place("__consumer_offsets", 2, 1, 3);
         place("__consumer_offsets", 1, 2, 3);
         operator.sees("group explain abandoned --seconds 0", "has no members");

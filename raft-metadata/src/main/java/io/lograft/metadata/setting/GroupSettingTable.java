@@ -31,7 +31,8 @@ public final class GroupSettingTable {
                     "offsets.retention.minutes", intsFrom(1).orNoLimit())
             .byDefault(10_080)
             .described("A group's offsets are deleted when it has had no member for this long. In a group with"
-                    + " members, offsets of this age are deleted if no member subscribes to their topic.");
+                    + " members, offsets of this age are deleted if no member subscribes to their topic."
+                    + " An offset stays for longer while its record is not deleted.");
 
     public static final Setting<Integer> OFFSET_METADATA_BYTES_MAX = ROWS.broker(
                     "offset.metadata.max.bytes", intsFrom(0).adjustedTo(0, 1 << 20))
@@ -82,6 +83,7 @@ public final class GroupSettingTable {
     public static final Setting<Long> STATE_BYTES_MAX = ROWS.broker("max.group.state.bytes", longsFrom(1 << 20))
             .described(
                     "How much heap the groups, members and offsets at a coordinator may take before it refuses new groups."
+                            + " Near this limit, the oldest unused offsets are deleted although their records exist."
                             + " The default is an eighth of the heap.");
 
     private GroupSettingTable() {}

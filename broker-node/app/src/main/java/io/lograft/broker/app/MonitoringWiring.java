@@ -22,6 +22,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.group.GroupOffsetsSummary;
+import io.lograft.broker.group.runtime.KnownLogStarts;
 import io.lograft.broker.host.RepairService;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.metrics.Metric;
@@ -52,14 +53,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and connects a broker's monitoring: the metrics scrape, the event log, the findings, the metrics history, and the
  * operations and diagnostics services. It also applies dynamic logging settings.
  */
 final class MonitoringWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(MonitoringWiring.class);
     private static final long TICK_MS = 1_000;
     private static final long GROUPS_MS_MAX = 1_000;
 
@@ -207,6 +212,16 @@ final class MonitoringWiring {
             sampling.tick(clock.wallMs());
             announcer.announce();
         });
+        metadata.scheduleEvery(KnownLogStarts.REFRESH_EVERY_MS, this::refreshLogStarts);
+    }
+
+    /** Tells the group coordinators which records of their unused offsets are deleted. A round ends within seconds. */
+    private void refreshLogStarts() {
+        try {
+            worker.execute(() -> parts.coordinators().logStarts().refresh(leaders::starts));
+        } catch (RejectedExecutionException stopping) {
+            LOG.debug("the log starts are no longer refreshed: {}", stopping.getMessage());
+        }
     }
 
     /** Returns all metrics. Blocks for up to five seconds while it queries the leaders for consumer lag. */

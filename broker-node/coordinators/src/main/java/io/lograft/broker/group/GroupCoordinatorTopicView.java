@@ -28,6 +28,14 @@ public interface GroupCoordinatorTopicView {
         return DeletionGate.OPEN;
     }
 
+    /**
+     * Returns true if the record at this offset is known to be deleted. The answer may be late, so ask again about once
+     * a minute.
+     */
+    default boolean isDeleted(PartitionId partition, long offset) {
+        return true;
+    }
+
     /** Returns true while the metadata may lack topics or queues, so that a new member could skip records. */
     default boolean isUnconfirmed() {
         return false;

@@ -1,5 +1,6 @@
 package io.lograft.broker.group;
 
+import io.lograft.broker.group.CommittedOffsets.StoredOffset;
 import io.lograft.broker.group.GroupRecord.GroupRemoved;
 import io.lograft.model.Amount;
 import io.lograft.model.Deletion;
@@ -8,15 +9,21 @@ import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Removes groups and committed offsets that were unused for their retention time. An instance serves one group
  * coordinator shard (a partition of {@code __consumer_offsets}). Owned by: the shard's loop.
+ *
+ * <p>An unused offset stays until its record is deleted, because a reader without it may skip to the end of the log.
+ * Only a lack of memory removes such offsets, the oldest first.
  *
  * <p>A check visits the live groups and offsets, which {@code max.group.state.bytes} bounds.
  */
@@ -34,6 +41,7 @@ final class GroupExpiry {
     private final SortedMap<String, Group> groups;
     private final CommittedOffsets offsets;
     private final PendingTransactionalOffsets pending;
+    private final LongSupplier shardBytes;
 
     private final ExpiredGroups expired = new ExpiredGroups();
 
@@ -41,12 +49,15 @@ final class GroupExpiry {
     private final Map<String, Long> changedMs = new HashMap<>();
 
     private long dueMs = Long.MAX_VALUE;
+    private long bytesToFree;
 
     GroupExpiry(
             GroupCoordinatorSettings settings,
             SortedMap<String, Group> groups,
             CommittedOffsets offsets,
-            PendingTransactionalOffsets pending) {
+            PendingTransactionalOffsets pending,
+            LongSupplier shardBytes) {
+        this.shardBytes = shardBytes;
         this.settings = settings;
         this.groups = groups;
         this.offsets = offsets;
@@ -77,6 +88,10 @@ final class GroupExpiry {
         return dueMs;
     }
 
+    void wantToFree(long bytes) {
+        bytesToFree = bytes;
+    }
+
     void tick(GroupShard.Clocks now, GroupContext context) {
         if (dueMs <= now.nowMs()) {
             dueMs = now.nowMs() + EXPIRY_EVERY_MS;
@@ -91,18 +106,18 @@ final class GroupExpiry {
      * coordinator also checks the monotonic clock.
      */
     private void expire(GroupContext context) {
-        long wallBoundMs = context.wallMs() - settings.offsetsRetentionMs();
-        long boundMs = context.nowMs() - settings.offsetsRetentionMs();
+        long targetBytes = shardBytes.getAsLong() - bytesToFree;
         // After a failover, the consumers have the other half of the time to start.
         new MirroredOffsetRenewer(offsets, pending).renewOlderThan(settings.offsetsRetentionMs() / 2, context);
         List<String> hadOffsets = offsets.groups();
         for (String groupId : hadOffsets) {
-            context.append(expiredOffsets(groupId, context));
+            context.append(offsets.removal(
+                    groupId,
+                    unusedIn(groupId, context).and((partition, kept) -> isObsolete(partition, kept, context))));
         }
-        for (String groupId : List.copyOf(groups.keySet())) {
-            if (isExpired(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId) && !pending.hasAny(groupId)) {
-                context.append(removal(groupId));
-            }
+        List.copyOf(groups.keySet()).forEach(groupId -> removeIfExpired(groupId, context));
+        if (bytesToFree > 0) {
+            removeOldestUnused(targetBytes, context);
         }
         // This comes last, because any record of a group, including its removal, takes it off the list of expired
         // groups.
@@ -111,16 +126,56 @@ final class GroupExpiry {
                 .forEach(groupId -> expired.add(groupId, context.nowMs()));
     }
 
+    /** Returns true if no reader can miss this offset, or if its client has asked for its own retention time. */
+    private static boolean isObsolete(PartitionId partition, StoredOffset kept, GroupContext context) {
+        CommittedOffset committed = kept.committed();
+        return committed.offset() < 0
+                || committed.retentionMs() > 0
+                || context.topics().isDeleted(partition, committed.offset());
+    }
+
+    private void removeOldestUnused(long targetBytes, GroupContext context) {
+        List<String> oldestFirst = offsets.groups().stream()
+                .map(groupId -> Map.entry(groupId, lastCommitMs(groupId)))
+                .sorted(Comparator.comparingLong(Map.Entry::getValue))
+                .map(Map.Entry::getKey)
+                .toList();
+        for (String groupId : oldestFirst) {
+            if (shardBytes.getAsLong() <= targetBytes) {
+                return;
+            }
+            context.append(offsets.removal(groupId, unusedIn(groupId, context)));
+            removeIfExpired(groupId, context);
+        }
+    }
+
+    private long lastCommitMs(String groupId) {
+        return offsets.storedOffsets(groupId).values().stream()
+                .mapToLong(kept -> kept.committed().committedAtMs())
+                .max()
+                .orElseThrow();
+    }
+
+    private void removeIfExpired(String groupId, GroupContext context) {
+        long retentionMs = settings.offsetsRetentionMs();
+        if (groups.containsKey(groupId)
+                && isExpired(groupId, context.wallMs() - retentionMs, context.nowMs() - retentionMs)
+                && !offsets.hasAny(groupId)
+                && !pending.hasAny(groupId)) {
+            context.append(removal(groupId));
+        }
+    }
+
     /**
-     * An offset expires only while no member reads its topic. In an empty group its retention time counts from when the
+     * An offset is unused only while no member reads its topic. In an empty group its retention time counts from when the
      * last member left, unless the commit came with a retention time of its own.
      */
-    private List<GroupRecord> expiredOffsets(String groupId, GroupContext context) {
+    private BiPredicate<PartitionId, StoredOffset> unusedIn(String groupId, GroupContext context) {
         Group group = groups.get(groupId);
         Map<TopicId, Boolean> isUnread = new HashMap<>();
         // If a transaction aborts, its reader continues from the offset before.
         Set<PartitionId> inTransaction = pending.partitions(groupId);
-        return offsets.removal(groupId, (partition, kept) -> {
+        return (partition, kept) -> {
             long ownMs = kept.committed().retentionMs();
             long retentionMs = ownMs > 0 ? ownMs : settings.offsetsRetentionMs();
             long wallBoundMs = context.wallMs() - retentionMs;
@@ -136,7 +191,7 @@ final class GroupExpiry {
                 return group == null || ownMs > 0 || isExpired(groupId, wallBoundMs, boundMs);
             }
             return isUnread.computeIfAbsent(partition.topic(), topic -> isUnsubscribed(groupId, topic, context));
-        });
+        };
     }
 
     /** A member that restarts must find its offsets again, so the group has to be at rest for a while. */

@@ -72,7 +72,8 @@ public final class GroupShard {
         this.factory = factory;
         this.topics = topics;
         this.memberIds = memberIds;
-        this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending);
+        this.expiry =
+                new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending, this::sizeBytes);
         Map<String, Group> byId = Collections.unmodifiableMap(groups);
         this.migration = new GroupProtocolMigration(byId, factory);
         this.views = new GroupQueryHandler(byId, offsets, pending, outputs);
@@ -415,6 +416,11 @@ public final class GroupShard {
             dueMs = Math.min(dueMs, dueMsOf(group));
         }
         return dueMs;
+    }
+
+    /** Lets the next check for unused offsets free this much, even by removing those whose records still exist. */
+    public void wantToFree(long bytes) {
+        expiry.wantToFree(bytes);
     }
 
     /** Handles due deadlines, such as the expiry of members and offsets. */

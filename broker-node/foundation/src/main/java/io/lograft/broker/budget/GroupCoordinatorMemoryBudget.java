@@ -46,6 +46,16 @@ public final class GroupCoordinatorMemoryBudget {
         return bytes() < bytesMax && heap.takesNewState();
     }
 
+    /**
+     * Returns how much a shard of this size should free, in proportion to the other shards. They aim at nine tenths of
+     * the limit, so that new groups find room between two checks.
+     */
+    public long excessOf(long shardBytes) {
+        long usedBytes = bytes();
+        long excessBytes = usedBytes - (bytesMax - bytesMax / 10);
+        return excessBytes <= 0 ? 0 : (long) Math.ceil((double) excessBytes * shardBytes / usedBytes);
+    }
+
     public boolean letsGroupsGrow() {
         return bytes() / GROWTH_FACTOR < bytesMax && heap.takesNewSessions();
     }

@@ -55,7 +55,7 @@ final class GroupFindings {
                                     ? "consumers without a group.id commit here, and never join"
                                     : "start its consumers")
                             + "; the offsets of a group without members expire after"
-                            + " offsets.retention.minutes"));
+                            + " offsets.retention.minutes, once their records are deleted"));
             return;
         }
         List<TopicPartition> ownerless = partitions(partition -> isBehind(partition)

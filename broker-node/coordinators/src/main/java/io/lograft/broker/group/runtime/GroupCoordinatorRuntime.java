@@ -36,6 +36,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     private final GroupCoordinatorSettings settings;
     private final GroupShard.GroupFactory factory;
     private final BiPredicate<String, String> maySee;
+    private final KnownLogStarts logStarts = new KnownLogStarts();
     private volatile TransactionOutcomeResolver resolver = TransactionOutcomeResolver.NONE;
 
     /**
@@ -68,7 +69,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         return new GroupShard(
                 settings,
                 factory,
-                new GroupCoordinatorTopicSnapshot(image.get(), image, maySee),
+                new GroupCoordinatorTopicSnapshot(image.get(), image, maySee, logStarts),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
     }
 
@@ -79,6 +80,11 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
 
     private void resolve(String groupId, OffsetCommitTransactionId transaction, Consumer<Boolean> ended) {
         resolver.resolve(groupId, transaction, ended);
+    }
+
+    /** Unused offsets expire only while the broker keeps refreshing these. */
+    public KnownLogStarts logStarts() {
+        return logStarts;
     }
 
     public GroupCoordinatorSettings settings() {
@@ -98,7 +104,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
-            GroupCoordinatorTopicView catalog = new GroupCoordinatorTopicSnapshot(now, image, maySee);
+            GroupCoordinatorTopicView catalog = new GroupCoordinatorTopicSnapshot(now, image, maySee, logStarts);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
             if (before.topics().stream()
                     .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {

@@ -27,10 +27,15 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     private final ClusterImage image;
     private final Supplier<ClusterImage> newest;
     private final BiPredicate<String, String> maySee;
+    private final KnownLogStarts logStarts;
     private volatile List<String> names;
 
     GroupCoordinatorTopicSnapshot(
-            ClusterImage image, Supplier<ClusterImage> newest, BiPredicate<String, String> maySee) {
+            ClusterImage image,
+            Supplier<ClusterImage> newest,
+            BiPredicate<String, String> maySee,
+            KnownLogStarts logStarts) {
+        this.logStarts = logStarts;
         this.newest = newest;
         this.maySee = maySee;
         this.image = image;
@@ -87,6 +92,11 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     @Override
     public DeletionGate deletionGate() {
         return image.deletionGate();
+    }
+
+    @Override
+    public boolean isDeleted(PartitionId partition, long offset) {
+        return !exists(partition) || logStarts.isDeleted(partition, offset);
     }
 
     @Override

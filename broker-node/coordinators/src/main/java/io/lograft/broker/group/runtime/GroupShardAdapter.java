@@ -133,6 +133,7 @@ public final class GroupShardAdapter implements CoordinatorCore<GroupRequest, Gr
 
     @Override
     public void tick(CoordinatorEffectCollector<GroupReply> turn) {
+        shard.wantToFree(budget.excessOf(countedBytes));
         decide(turn, shard::tick);
     }
 

@@ -55,6 +55,7 @@ final class RestoredOffsetsTest {
 
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private ClusterImage image = ClusterImage.empty();
+    private final KnownLogStarts logStarts = new KnownLogStarts();
     private GroupShard shard;
 
     @BeforeEach
@@ -100,7 +101,7 @@ final class RestoredOffsetsTest {
     }
 
     private GroupCoordinatorTopicView topics() {
-        return new GroupCoordinatorTopicSnapshot(image, () -> image, (reader, topic) -> true);
+        return new GroupCoordinatorTopicSnapshot(image, () -> image, (reader, topic) -> true, logStarts);
     }
 
     private void failOver() throws IOException {
@@ -186,6 +187,9 @@ final class RestoredOffsetsTest {
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(Set.of("deletions.paused")), false));
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));
         decide(effects -> shard.tick(new GroupShard.Clocks(86_400_000, 86_400_000, true), effects));
+        assertThat(offset()).as("while its record may exist").isEqualTo(15);
+        logStarts.refresh(_ -> Map.of(FIRST, 16L));
+        decide(effects -> shard.tick(new GroupShard.Clocks(86_460_000, 86_460_000, true), effects));
         assertThat(shard.offsetSummariesForBackup()).isEmpty();
     }
 

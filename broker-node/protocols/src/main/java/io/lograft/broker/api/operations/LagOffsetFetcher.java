@@ -62,6 +62,17 @@ public record LagOffsetFetcher(ClusterState state, LocalPartitionOffsetLookup lo
                                 .orElse(0)));
     }
 
+    /** Returns the log start offsets of the partitions whose leaders have answered. */
+    public Map<PartitionId, Long> starts(Set<PartitionId> partitions) {
+        Map<PartitionId, Long> starts = new HashMap<>();
+        queryLeaders(
+                        partitions,
+                        partition -> partition,
+                        partition -> query(partition).setEarliest(true).build())
+                .forEach((partition, response) -> starts.put(partition, response.getOffset()));
+        return starts;
+    }
+
     private <T> Map<PartitionId, T> ends(
             Set<PartitionId> partitions,
             Function<OffsetAnswer, T> valueOf,
