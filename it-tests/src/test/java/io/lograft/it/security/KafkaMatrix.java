@@ -39,14 +39,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Every Kafka request that is served, in every version. Requests that are let in change nothing, mostly by being invalid. */
+/** Every Kafka request that is served, in every announced version. Requests that are let in change nothing, mostly by being invalid. */
 abstract class KafkaMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
             ApiVersions SaslHandshake SaslAuthenticate | anybody
             DescribeCluster InitProducerId ListTransactions
             DescribeProducers | read matrix
             InitProducerId EndTxn | write transactional-id:tx | transactional_id=tx
-            AddPartitionsToTxn | write transactional-id:tx, write matrix | v3_and_below_transactional_id=tx to=3
+            AddPartitionsToTxn | write transactional-id:tx, write matrix | v3_and_below_transactional_id=tx
             AddOffsetsToTxn | write transactional-id:tx, read group:g | transactional_id=tx
             TxnOffsetCommit | write transactional-id:tx, read group:g, read matrix | transactional_id=tx
             FindCoordinator | describe transactional-id:tx | *=tx key_type=1 from=1
@@ -91,7 +91,7 @@ abstract class KafkaMatrix {
             AlterClientQuotas | alter-configs cluster
             """);
     private static final String USUAL =
-            "*=matrix group_id=g transactional_id=none cursor=none from=0 to=99 resource_type=2 resource_type_filter=2"
+            "*=matrix group_id=g transactional_id=none cursor=none from=0 resource_type=2 resource_type_filter=2"
                     + " resource_pattern_type=3 pattern_type_filter=3 operation=3 permission_type=3";
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
@@ -112,9 +112,8 @@ abstract class KafkaMatrix {
         ApiVersionsResponseData told =
                 (ApiVersionsResponseData) ask(Matrix.Who.STRANGER, ApiKeys.API_VERSIONS, (short) 0, Map.of())
                         .orElseThrow();
-        Map<String, ApiKeys> served = told.apiKeys().stream()
-                .map(each -> ApiKeys.forId(each.apiKey()))
-                .collect(Collectors.toMap(api -> api.name, api -> api));
+        Map<String, ApiVersionsResponseData.ApiVersion> served = told.apiKeys().stream()
+                .collect(Collectors.toMap(each -> ApiKeys.forId(each.apiKey()).name, each -> each));
         assertThat(served.keySet())
                 .hasSameElementsAs(ROWS.stream().map(Matrix.Row::name).toList());
 
@@ -129,9 +128,11 @@ abstract class KafkaMatrix {
                 .run(ROWS);
     }
 
-    private Map<String, String> answers(Matrix.Who who, ApiKeys api, Map<String, String> fields) throws Exception {
+    private Map<String, String> answers(
+            Matrix.Who who, ApiVersionsResponseData.ApiVersion announced, Map<String, String> fields) throws Exception {
+        ApiKeys api = ApiKeys.forId(announced.apiKey());
         // A stranger is turned away before the version matters, and each time costs a handshake.
-        int latest = Math.min(api.latestVersion(false), Integer.parseInt(fields.get("to")));
+        int latest = announced.maxVersion();
         int oldest = who == Matrix.Who.STRANGER
                 ? latest
                 : Math.max(api.oldestVersion(), Integer.parseInt(fields.get("from")));

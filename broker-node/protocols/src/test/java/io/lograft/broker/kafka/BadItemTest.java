@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -32,11 +33,12 @@ final class BadItemTest {
         try (ServedBroker usual = new ServedBroker();
                 ServedBroker troubled = new ServedBroker()) {
             for (ApiKeys api : usual.served()) {
-                ApiMessage request = SampleRequests.of(api, api.latestVersion(false));
+                ApiMessage request = SampleRequests.of(api, KafkaRequestContext.highestVersion(api));
                 if (api != WITHOUT_ITEMS && addNegativePartitions(request)) {
                     tried.add(api);
                     List<Errors> added = errors(troubled.ask(api, request));
-                    for (Errors before : errors(usual.ask(api, SampleRequests.of(api, api.latestVersion(false))))) {
+                    for (Errors before :
+                            errors(usual.ask(api, SampleRequests.of(api, KafkaRequestContext.highestVersion(api))))) {
                         assertThat(added.remove(before))
                                 .as("%s still answers an item with %s", api, before)
                                 .isTrue();

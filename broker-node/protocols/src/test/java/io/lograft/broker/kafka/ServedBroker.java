@@ -21,6 +21,7 @@ import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -356,8 +357,8 @@ public final class ServedBroker implements AutoCloseable {
     }
 
     public ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
-        send(client, SampleRequests.frame(api, api.latestVersion(false), request));
-        return answer(client, api, api.latestVersion(false));
+        send(client, SampleRequests.frame(api, KafkaRequestContext.highestVersion(api), request));
+        return answer(client, api, KafkaRequestContext.highestVersion(api));
     }
 
     /** The answer to a request that passes coordinators and logs, after all that it leads to is done. */

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.kafka.connection.KafkaConnection;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -64,7 +65,7 @@ public final class KafkaRequestFuzz {
     public static void seeds(Sink sink) throws IOException {
         try (ServedBroker broker = new ServedBroker()) {
             for (ApiKeys api : broker.served()) {
-                for (short version : new short[] {api.oldestVersion(), api.latestVersion(false)}) {
+                for (short version : new short[] {api.oldestVersion(), KafkaRequestContext.highestVersion(api)}) {
                     ByteBuf frame = SampleRequests.frame(api, version);
                     byte[] input = new byte[frame.readableBytes() - 4];
                     frame.getBytes(4, input);

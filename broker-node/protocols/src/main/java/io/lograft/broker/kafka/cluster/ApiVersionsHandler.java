@@ -75,7 +75,7 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
                             .add(new ApiVersion()
                                     .setApiKey(range.apiKey())
                                     .setMinVersion(range.minVersion())
-                                    .setMaxVersion(range.maxVersion())));
+                                    .setMaxVersion(KafkaRequestContext.highestVersion(api))));
         }
         FEATURES.forEach((name, level) -> addFeature(response, name, level));
         if (isTransactional) {

@@ -24,6 +24,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * thread.
  */
 public final class KafkaRequestContext {
+    /** The later versions of AddPartitionsToTxn are those that Kafka's brokers send to each other. */
+    private static final short LAST_ADD_PARTITIONS_VERSION_OF_CLIENTS = 3;
+
     private static final int VERSION_AT = 2;
     private static final int CORRELATION_ID_AT = 4;
 
@@ -114,14 +117,14 @@ public final class KafkaRequestContext {
             throw new UnreadableRequestException("a request of an unknown kind, " + key);
         }
         ApiKeys api = ApiKeys.forId(key);
-        if (!api.isVersionSupported(version) || !api.isVersionEnabled(version, false)) {
+        if (version < api.oldestVersion() || version > highestVersion(api)) {
             if (api == ApiKeys.API_VERSIONS) {
                 RequestHeaderData header =
                         new RequestHeaderData().setCorrelationId(frame.getInt(frame.position() + CORRELATION_ID_AT));
                 return new KafkaRequestContext(api, version, header, null, frameBytes, connection);
             }
             throw new UnreadableRequestException("a request " + api.name + " of version " + version + "; known are "
-                    + api.oldestVersion() + " to " + api.latestVersion(false));
+                    + api.oldestVersion() + " to " + highestVersion(api));
         }
         try {
             BoundedKafkaRequestReader fields = new BoundedKafkaRequestReader(frame);
@@ -137,6 +140,11 @@ public final class KafkaRequestContext {
                     "a malformed request " + api.name + " of version " + version + ": " + malformed.getMessage(),
                     malformed);
         }
+    }
+
+    /** Returns the highest version of a request that is served, which is also the highest that is announced. */
+    public static short highestVersion(ApiKeys api) {
+        return api == ApiKeys.ADD_PARTITIONS_TO_TXN ? LAST_ADD_PARTITIONS_VERSION_OF_CLIENTS : api.latestVersion(false);
     }
 
     public ApiKeys api() {

@@ -25,9 +25,6 @@ public final class KafkaProtocolConstants {
     /** The first version of OffsetFetch that asks for several groups at once. */
     public static final int BATCHED_OFFSET_FETCH_VERSION = 8;
 
-    /** From this version on, only Kafka's own brokers send AddPartitionsToTxn. */
-    public static final int BROKER_ADD_PARTITIONS_VERSION = 4;
-
     /** The first versions with which producers use flow V2 of transactions (KIP-890). */
     private static final Map<ApiKeys, Integer> FLOW_V2 =
             Map.of(ApiKeys.PRODUCE, 12, ApiKeys.TXN_OFFSET_COMMIT, 5, ApiKeys.END_TXN, 5);

@@ -189,12 +189,9 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
                     require(WRITE, Resource.transactionalId(init.transactionalId()));
                 }
             }
-            // The handler authorizes the topics, because it adds all or none. It also rejects the broker-only versions.
-            case AddPartitionsToTxnRequestData add -> {
-                if (call.version() < KafkaProtocolConstants.BROKER_ADD_PARTITIONS_VERSION) {
-                    require(WRITE, Resource.transactionalId(add.v3AndBelowTransactionalId()));
-                }
-            }
+            // The handler authorizes the topics, because it adds all or none.
+            case AddPartitionsToTxnRequestData add ->
+                require(WRITE, Resource.transactionalId(add.v3AndBelowTransactionalId()));
             case AddOffsetsToTxnRequestData add -> {
                 require(WRITE, Resource.transactionalId(add.transactionalId()));
                 require(READ, Resource.group(add.groupId()));

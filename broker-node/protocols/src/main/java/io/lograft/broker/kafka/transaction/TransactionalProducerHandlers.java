@@ -71,10 +71,6 @@ public final class TransactionalProducerHandlers {
     /** Adds all partitions or none, as clients expect. */
     public void addPartitions(KafkaRequestContext call) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-        if (call.version() >= KafkaProtocolConstants.BROKER_ADD_PARTITIONS_VERSION) {
-            call.respond(response.setErrorCode(Errors.INVALID_REQUEST.code()));
-            return;
-        }
         AddPartitionsToTxnRequestData request = call.request();
         List<TransactionParticipant> participants = new ArrayList<>();
         List<AddPartitionsToTxnPartitionResult> accepted = new ArrayList<>();
