@@ -170,6 +170,13 @@ class ExactlyOnceTest {
         commitsAndAborts("kafkajs", "node", "node/transactions.mjs");
     }
 
+    /** This client sends the highest version that the broker announces, also of AddPartitionsToTxn. */
+    @Test
+    void platformatic() throws Exception {
+        ExampleClients.buildOrSkip("node");
+        commitsAndAborts("platformatic", "node", "node/transactions-with-platformatic.mjs");
+    }
+
     @Test
     void librdkafka() throws Exception {
         ExampleClients.buildOrSkip("python");

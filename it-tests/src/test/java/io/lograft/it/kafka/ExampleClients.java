@@ -39,6 +39,8 @@ public final class ExampleClients {
             clients.add(new ExampleClient("kafka-ts", "node", program("node/with-kafka-ts.mjs"))
                     .assigningInTurn("RoundRobinAssigner")
                     .notIdempotent());
+            clients.add(new ExampleClient("platformatic", "node", program("node/with-platformatic.mjs"))
+                    .assigningInTurn("roundrobin"));
         }
         if (isBuilt("python")) {
             String python = python();
