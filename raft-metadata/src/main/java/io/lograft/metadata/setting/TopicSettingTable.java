@@ -34,7 +34,7 @@ public final class TopicSettingTable {
     public static final Setting<Integer> REPLICATION_FACTOR = ROWS.broker("default.replication.factor", ints(1, 15))
             .byDefault(3)
             .described("The default number of replicas of a new topic. The topic gets fewer if fewer brokers are"
-                    + " live.");
+                    + " live, but no fewer than min.insync.replicas, unless the cluster is that small.");
 
     public static final Setting<Integer> MIN_INSYNC_REPLICAS = ROWS.broker(
                     "min.insync.replicas", ints(1, Short.MAX_VALUE))

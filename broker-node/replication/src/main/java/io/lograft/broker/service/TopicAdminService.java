@@ -249,6 +249,7 @@ public final class TopicAdminService {
                 : Optional.empty();
         return refusal.or(() -> policies.refusal(image.get(), command))
                 .or(() -> conflicts.refusal(image.get(), command))
+                .or(() -> NewTopicReplicaGuard.refusal(image.get(), command))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> controller.submit(command));
     }

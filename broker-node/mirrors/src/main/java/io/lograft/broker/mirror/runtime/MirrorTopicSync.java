@@ -9,6 +9,7 @@ import io.lograft.broker.mirror.MirroredTopicConfig;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorStateAsTopicSettings;
+import io.lograft.broker.service.NewTopicReplicaGuard;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -193,11 +194,18 @@ final class MirrorTopicSync {
     SortedMap<String, String> apply() {
         List<String> topics = new ArrayList<>();
         List<MetadataCommand> commands = new ArrayList<>();
+        SortedMap<String, String> refusals = new TreeMap<>();
         plans.forEach((name, plan) -> commands(name, plan).forEach(command -> {
-            topics.add(name);
-            commands.add(command);
+            Optional<MetadataCommandReply> shortage = NewTopicReplicaGuard.refusal(context.image(), command);
+            if (shortage.isPresent()) {
+                refusals.put(name, shortage.get().message());
+            } else {
+                topics.add(name);
+                commands.add(command);
+            }
         }));
-        return refusals(topics, await(context.metadata().submitAll(commands)));
+        refusals.putAll(refusals(topics, await(context.metadata().submitAll(commands))));
+        return refusals;
     }
 
     private SortedMap<String, String> refusals(List<String> topics, List<MetadataCommandReply> replies) {

@@ -59,7 +59,7 @@ final class MirrorTopicSyncTest {
             null,
             null,
             new MirrorContext.Settings(
-                    new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT)),
+                    new ConfiguredTopicDefaults(new TopicDefaults(1, 2, 2, FlushMode.COMMIT)),
                     Map.of("remote.storage.enable", "true"),
                     Duration.ZERO,
                     Duration.ZERO,
@@ -94,6 +94,18 @@ final class MirrorTopicSyncTest {
         MirrorTopicSync sync = sync(FIRST);
 
         assertThat(sync.outcome(inTask(sync::apply)).copied()).containsExactly("late", "orders");
+    }
+
+    @Test
+    void aTopicWaitsWhileItWouldGetTooFewReplicas() {
+        metadata.submit(new MetadataCommand.FenceBrokers(
+                List.of(metadata.image().brokers().get(FuzzedMetadata.OTHER).ref())));
+        offer("late", new TopicId(8, 8));
+
+        assertThat(inTask(sync(FIRST)::apply))
+                .containsOnlyKeys("late")
+                .allSatisfy((_, why) -> assertThat(why).contains("broker 2 is down"));
+        assertThat(metadata.image().topic("late")).isEmpty();
     }
 
     @Test

@@ -33,7 +33,8 @@ public final class AutoTopicCreator {
     private static final int IN_FLIGHT_MAX = 1_000;
 
     private static final int REPORTED_MAX = 1_000;
-    private static final Set<ErrorCode> REFUSALS = Set.of(ErrorCode.POLICY_VIOLATION, ErrorCode.TOPIC_READ_ONLY);
+    private static final Set<ErrorCode> REFUSALS =
+            Set.of(ErrorCode.POLICY_VIOLATION, ErrorCode.TOPIC_READ_ONLY, ErrorCode.NOT_ENOUGH_REPLICAS);
 
     private final TopicAdminService changes;
     private final MetadataCommandBatchFactory batches;
@@ -79,11 +80,11 @@ public final class AutoTopicCreator {
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.createAutomatically(name);
-            // A policy and a mirror refuse before the batch is sent.
+            // A policy, a mirror and a lack of brokers refuse before the batch is sent.
             if (created.state() == Future.State.SUCCESS
                     && REFUSALS.contains(created.resultNow().error())) {
                 inFlight.remove(name);
-                return refusedByPolicy(name, created.resultNow());
+                return refused(name, created.resultNow());
             }
             created.whenComplete((reply, failure) -> {
                 inFlight.remove(name);
@@ -99,15 +100,18 @@ public final class AutoTopicCreator {
     }
 
     /**
-     * Logs the violated rule, because Kafka's response has no message. Each topic is logged once, although its client
+     * Logs the cause, because Kafka's response has no message. Each topic is logged once, although its client
      * keeps retrying.
      */
-    private Errors refusedByPolicy(String name, MetadataCommandReply refusal) {
+    private Errors refused(String name, MetadataCommandReply refusal) {
         if (reported.size() >= REPORTED_MAX) {
             reported.clear();
         }
         if (reported.add(name)) {
             LOG.warn("a topic was not created automatically: {}", refusal.message());
+        }
+        if (refusal.error() == ErrorCode.NOT_ENOUGH_REPLICAS) {
+            return Errors.LEADER_NOT_AVAILABLE;
         }
         // Only after this code does a client keep asking, and so notice a restore or a mirror's copy.
         return refusal.error() == ErrorCode.TOPIC_READ_ONLY || TopicPolicyGuard.isReservation(refusal, name)

@@ -6,6 +6,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.NewTopicReplicaGuard;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
@@ -37,7 +38,9 @@ public record RestoreContext(
 
     /** Waits until the quorum has committed a command, and throws its refusal. */
     void submit(MetadataCommand command) {
-        awaitAccepted(quorum.submit(command));
+        awaitAccepted(NewTopicReplicaGuard.refusal(image.get(), command)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> quorum.submit(command)));
     }
 
     /** Waits for the quorum's reply, and throws a refusal. */

@@ -11,17 +11,23 @@ import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
+import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestorableTopic;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +69,25 @@ final class TopicRestoreTest {
                 .isInstanceOfSatisfying(
                         RequestFailedException.class,
                         refused -> assertThat(refused.code()).isEqualTo(code));
+    }
+
+    @Test
+    void itWaitsWhileItWouldGetTooFewReplicas() {
+        DeletedTopicRecord deleted = broker.image().remote().deletedTopics().get(ORDERS.topic());
+        TopicRecord topic = deleted.topic();
+        broker.submit(new MetadataCommand.RegisterBroker(
+                new BrokerId(2), new UUID(0, 2), "", new BrokerAddress("host-2", 7400, ""), List.of(), true));
+        broker.apply(List.of(new DeletedTopicRecord(
+                new TopicRecord(topic.id(), topic.name(), 2, topic.flushMode(), topic.configs(), false, topic.growth()),
+                deleted.partitionCount(),
+                2,
+                deleted.deletedMs(),
+                false,
+                deleted.nextEpoch(),
+                deleted.uploadedTails(),
+                false)));
+
+        assertRefused(Optional.empty(), ErrorCode.NOT_ENOUGH_REPLICAS, "broker 2 is down");
     }
 
     @Test
