@@ -182,9 +182,13 @@ test("a quota is set and deleted", async () => {
   await sees("No quotas.");
 });
 
-test("a user is deleted", async () => {
+test("a deleted user is blocked, and has nothing else", async () => {
   await begin("users", `Delete user ${USER}`, "delete-user", { user: USER });
   assert.equal(await boss.markupCount(), 0);
+  await submit();
+  // The block keeps out the user's certificates and tokens.
+  await row(`${USER} blocked`);
+  await begin("users", `Unblock ${USER}`, "unblock-user", { user: USER });
   await submit();
   await gone(USER);
 });

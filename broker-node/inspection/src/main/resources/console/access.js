@@ -138,8 +138,8 @@ function userActions({ user, roles, blocked }) {
       label: "Delete",
       title: `Delete user ${user}`,
       warning:
-        "The password, roles, quotas and the ACLs that allow are deleted. This cannot be undone. A certificate or token stays valid until the user is blocked.",
-      run: change("delete-user", { user }, `User ${user} is deleted.`),
+        "The password, roles, quotas and the ACLs that allow are deleted. This cannot be undone. The user is also blocked, so that no certificate or token of theirs works.",
+      run: change("delete-user", { user }, `User ${user} is deleted and blocked.`),
     },
   ];
 }

@@ -62,10 +62,29 @@ public record CertificateAuthorityDirectory(Path root) {
     }
 
     public Path user(String name) {
-        if (name.startsWith(".") || name.contains("/") || name.contains("\\")) {
+        if (!isDirectoryName(name)) {
             throw new IllegalArgumentException("'" + name + "' cannot name a directory; choose one with --out");
         }
         return root.resolve("users").resolve(name);
+    }
+
+    private static boolean isDirectoryName(String name) {
+        return !name.isEmpty() && !name.startsWith(".") && !name.contains("/") && !name.contains("\\");
+    }
+
+    /** Returns true if the user's files are in their default place. */
+    boolean hasUser(String name) {
+        return isDirectoryName(name) && Files.isDirectory(user(name));
+    }
+
+    /** Leaves the files of this user out of renewals, until new ones are written there. */
+    void markRemoved(String name) throws IOException {
+        Files.writeString(
+                new CredentialFiles(user(name)).removalMark(), "\"lograft security renew\" leaves this user out.\n");
+    }
+
+    boolean isMarkedRemoved(String name) {
+        return hasUser(name) && Files.exists(new CredentialFiles(user(name)).removalMark());
     }
 
     public CertificateIssuer issuer() throws IOException {
@@ -218,7 +237,8 @@ public record CertificateAuthorityDirectory(Path root) {
                                     .filter(path ->
                                             root.relativize(path).toString().matches("broker-[0-9]+|users[/\\\\].+"))
                                     .sorted()
-                                    .map(CredentialFiles::new))
+                                    .map(CredentialFiles::new)
+                                    .filter(holder -> !Files.exists(holder.removalMark())))
                     .toList();
         }
     }

@@ -45,6 +45,11 @@ public record CredentialFiles(Path directory, String baseName) {
         return directory.resolve(baseName + ".key");
     }
 
+    /** The file whose presence says that the holder of these credentials was removed. */
+    Path removalMark() {
+        return directory.resolve("removed");
+    }
+
     public void writeTrustedAuthorities(List<X509Certificate> authorities) throws IOException {
         write(directory.resolve(TlsFiles.AUTHORITIES), pem(authorities));
     }

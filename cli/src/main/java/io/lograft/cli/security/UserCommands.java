@@ -81,16 +81,25 @@ final class UserCommands extends ParentOnlyCommand {
                 throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
             }
             String next = "To add ACLs: lograft security grant " + user + " read topic:NAME --group NAME";
+            CertificateAuthorityDirectory directory = issue.directory(context);
+            boolean wasRemoved = directory.isMarkedRemoved(user);
             if (generates || certifies || out != null) {
                 report(
                         "added",
                         List.of(user),
-                        "Their files, for --security and for Kafka clients: "
-                                + addWithFiles(user, issue.directory(context)),
+                        "Their files, for --security and for Kafka clients: " + addWithFiles(user, directory),
                         next);
             } else {
                 access().setPassword(user, password(user));
                 report("added", List.of(user), next);
+            }
+            // A certificate is issued without a cluster, so only the directory can tell.
+            if (certifies ? wasRemoved : stored(BlockedUser.class).contains(new BlockedUser(user))) {
+                context.err()
+                        .println(
+                                "warning: " + user
+                                        + (certifies ? " was removed, and may still be blocked" : " is blocked")
+                                        + "; \"lograft security unblock\" lets them in, but also with the earlier certificates and tokens of that name");
             }
         }
 
@@ -119,6 +128,7 @@ final class UserCommands extends ParentOnlyCommand {
                 files.writePassword(user, password);
             }
             files.writeClientSettings();
+            Files.deleteIfExists(files.removalMark());
             return files.directory();
         }
 
@@ -134,23 +144,36 @@ final class UserCommands extends ParentOnlyCommand {
 
     @Command(
             name = "remove",
-            description =
-                    "Remove a user's password, ACLs, roles and quotas. A certificate or token stays valid until the user is blocked.",
+            description = {
+                "Remove a user's password, ACLs, roles and quotas, and block the user.",
+                "The block keeps out their certificates and tokens. ACLs that deny stay."
+            },
             footer = {"", "Example:", "  lograft security user remove alice"})
     static final class Remove extends SecuritySubcommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
         private String name;
 
         @Override
-        void run(CliContext context) {
-            List<AccessEntry> theirs = UserAclQuotaJson.entriesRemovedWith(Names.user(name), access().currentEntries());
-            if (theirs.isEmpty()) {
+        void run(CliContext context) throws IOException {
+            String user = Names.user(name);
+            List<AccessEntry> theirs = UserAclQuotaJson.entriesRemovedWith(user, access().currentEntries());
+            CertificateAuthorityDirectory directory = new CertificateIssueOptions().directory(context);
+            // A mistyped name must not look like a removal.
+            if (theirs.isEmpty() && !directory.hasUser(user)) {
                 throw new CliFailure(
                         "INVALID_REQUEST",
-                        "nothing is stored that '" + name + "' could lose; see lograft security user list");
+                        "nothing is stored that '" + name + "' could lose; see lograft security user list. If they"
+                                + " have a certificate or a token, run: lograft security block USER");
             }
-            access().alter(List.of(), theirs);
-            report("removed", theirs);
+            List<AccessEntry> block = UserAclQuotaJson.blockOfRemoved(user);
+            access().alter(block, theirs);
+            report(
+                    "removed",
+                    theirs,
+                    block.stream().map(entry -> "added: " + entry).toArray(String[]::new));
+            if (directory.hasUser(user)) {
+                directory.markRemoved(user);
+            }
         }
     }
 

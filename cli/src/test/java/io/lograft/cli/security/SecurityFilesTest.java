@@ -44,6 +44,24 @@ class SecurityFilesTest {
     }
 
     @Test
+    void aRenewalLeavesOutRemovedUsers() throws IOException {
+        CertificateAuthorityDirectory files = created();
+        for (String user : List.of("alice", "bob")) {
+            new CredentialFiles(files.user(user))
+                    .writeKeyAndCertificate(files.issuer()
+                            .user(
+                                    user,
+                                    CertificateIssuer.newKeys(),
+                                    CertificateIssuer.Validity.lasting(CertificateAuthorityDirectory.USER_VALIDITY)));
+        }
+        files.markRemoved("bob");
+
+        assertThat(files.renew(Optional.empty(), false))
+                .contains(root.resolve("users/alice/tls.crt"))
+                .doesNotContain(root.resolve("users/bob/tls.crt"));
+    }
+
+    @Test
     void stepsOutOfOrderWouldLockEverybodyOutAndAreRefused() throws IOException {
         CertificateAuthorityDirectory files = created();
         assertThatThrownBy(this::created).hasMessageContaining("has a CA already");

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
 import io.lograft.access.RoleMember;
 import io.lograft.cli.security.CertificateIssuer;
@@ -115,6 +116,30 @@ abstract class RenewalCases {
 
         cluster.operator.runs("security block paula");
         assertThat(byToken.awaitEnd().getDescription()).contains("is blocked");
+    }
+
+    @Test
+    void aRemovedUserHasNoAccessLeft() throws Exception {
+        cluster.userWithTopic("rolf");
+        cluster.operator.runs("security user add rolf --certificate");
+        String certified = "topic list --security " + cluster.files.user("rolf");
+        cluster.operator.runs(certified);
+        RawStream<?, ?> byToken = new RawStream<>(withToken(1, "rolf", LONG), LogServiceGrpc.getWorkMethod());
+        renew(withToken(2, "rolf", LONG), List.of(byToken));
+
+        cluster.operator.runs("security user remove rolf");
+        cluster.settle();
+
+        assertThat(cluster.operator.tries(certified).err()).contains("is blocked");
+        assertThat(cluster.files.user("rolf").resolve("removed")).exists();
+        assertThat(byToken.awaitEnd().getDescription()).contains("is blocked");
+        assertThat(cluster.admin().admin().access().currentEntries())
+                .as("what a new user of this name would find")
+                .filteredOn(entry -> entry.toString().contains("User:rolf"))
+                .containsExactly(new BlockedUser("rolf"));
+        assertThat(cluster.operator.tries("security user add rolf --generate").err())
+                .contains("rolf is blocked", "security unblock");
+        assertThat(cluster.files.user("rolf").resolve("removed")).doesNotExist();
     }
 
     @Test

@@ -90,7 +90,7 @@ record ConsoleSecurityActions(ConsoleRequest visit) {
         if (theirs.isEmpty()) {
             throw new IllegalArgumentException("'" + user() + "' has no password, role, quota or ACL that allows");
         }
-        access().alter(List.of(), theirs);
+        access().alter(UserAclQuotaJson.blockOfRemoved(user()), theirs);
     }
 
     Warned createAcl() {

@@ -7,6 +7,7 @@ import io.lograft.access.Names;
 import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
+import io.lograft.metadata.access.AccessEntryValidator;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,14 +56,23 @@ public final class UserAclQuotaJson {
     }
 
     /**
-     * Returns the entries to delete with a user. Blocks and deny ACLs stay, or a removed user with a certificate could
-     * do more than before.
+     * Returns the entries to delete with a user. Blocks and deny ACLs stay, or a removed user who is unblocked
+     * could do more than before.
      */
     public static List<AccessEntry> entriesRemovedWith(String user, List<AccessEntry> entries) {
         return entries.stream()
                 .filter(entry -> userOf(entry).equals(Optional.of(user)))
                 .filter(entry -> !(entry instanceof BlockedUser || (entry instanceof AccessRule rule && rule.isDeny())))
                 .toList();
+    }
+
+    /**
+     * Returns the entry to add when a user is removed, because no certificate or token can be deleted. There is none for
+     * a name that cannot be blocked, such as a group's.
+     */
+    public static List<AccessEntry> blockOfRemoved(String user) {
+        List<AccessEntry> block = List.of(new BlockedUser(user));
+        return AccessEntryValidator.neverMatching(block).isEmpty() ? block : List.of();
     }
 
     /** The one user whom an entry is about, if any. */
