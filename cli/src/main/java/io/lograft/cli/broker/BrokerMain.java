@@ -7,6 +7,7 @@ import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.KafkaServerProperties;
 import io.lograft.broker.app.config.LoadedBrokerConfig;
 import io.lograft.broker.app.config.LocalMachineProbe;
+import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.StartupErrorFormatter;
 import io.lograft.broker.app.listeners.InsecureListenerGuard;
@@ -31,6 +32,7 @@ import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -54,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokerMain {
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
     private static final long POLL_MS = 20;
+    private static final String HOME_VARIABLE = "LOGRAFT_HOME";
 
     /** Starts a broker, which runs until it is closed. */
     interface NodeFactory {
@@ -200,10 +203,7 @@ public final class BrokerMain {
             return 1;
         }
 
-        LoadedBrokerConfig reading = BrokerConfigDnsWaiter.of(err)
-                .await(() -> ConfigLoader.read(
-                        KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachineProbe.real()),
-                        environment));
+        LoadedBrokerConfig reading = BrokerConfigDnsWaiter.of(err).await(() -> read(kafka));
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The background process does not see the PLAINTEXT listener, so it gets the security mode that this process
         // derived and checks.
@@ -218,6 +218,20 @@ public final class BrokerMain {
                         BrokerStartStopArguments.Verb.START, Optional.empty(), sets, kafka.isDaemon(), false),
                 reading,
                 Return.ONCE_OTHERS_ARE_NEEDED);
+    }
+
+    private LoadedBrokerConfig read(KafkaServerArguments kafka) throws ConfigException {
+        KafkaServerProperties file =
+                KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachineProbe.real());
+        LoadedBrokerConfig reading = ConfigLoader.read(file, environment);
+        if (environment.containsKey(HOME_VARIABLE)) {
+            new FormerDataDirectoryGuard(
+                            Path.of(environment.get(HOME_VARIABLE)), Path.of("").toAbsolutePath())
+                    .check(
+                            file.settings().getOrDefault(StorageConfig.DIRECTORIES_KEY, ""),
+                            reading.config().storage().directories());
+        }
+        return reading;
     }
 
     private int start(BrokerStartStopArguments arguments, LoadedBrokerConfig reading, Return when)
@@ -235,13 +249,18 @@ public final class BrokerMain {
                     "process " + other.get().pid() + " is a broker with log.dirs="
                             + config.storage().directories().get(0));
         }
+        Optional<String> firstStart = directories.noteOnFirstStart();
         if (arguments.isDaemon()) {
             notes(reading).forEach(note -> err.println("note: " + note));
-            return new BrokerDaemonStarter(config, directories.outputFile(), when, out, err).run(arguments);
+            int status = new BrokerDaemonStarter(config, directories.outputFile(), when, out, err).run(arguments);
+            firstStart.filter(note -> status == 0).ifPresent(note -> err.println("note: " + note));
+            return status;
         }
         LoggingSettingsApplier.OF_PROCESS.use(
                 config.operations().loggingLevel(), config.operations().loggingFormat());
         logStartup(reading);
+        firstStart.ifPresent(log()::info);
+        directories.restrictModes();
         listeners.writeMarkersAndLog();
         return startInProcess(reading, directories);
     }

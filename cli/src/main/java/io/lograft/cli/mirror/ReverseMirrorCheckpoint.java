@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,10 +154,13 @@ record ReverseMirrorCheckpoint(
                 Long.parseLong(words[5]));
     }
 
-    /** Opens a temporary file, and overwrites any that an interrupted command has left. */
+    /** Opens a temporary file that only its owner may read. It replaces any that an interrupted command has left. */
     static FileChannel create(Path tempFile) throws IOException {
+        Files.deleteIfExists(tempFile);
         return FileChannel.open(
-                tempFile, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+                tempFile,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
     /** Renames a complete temporary file atomically, and fsyncs its directory. */

@@ -28,6 +28,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -328,6 +329,29 @@ class BrokerMainTest {
         assertThat(directories.runningProcess()).isEmpty();
         assertThatThrownBy(() -> BrokerStartStopArguments.parse(List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rwxr-xr-x, rwx------", "rwxrwx--x, rwx------", "rwxr-x---, rwxr-x---"})
+    void aStartClosesALogDirectoryThatAllUsersMayEnter(String before, String after) throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        Files.setPosixFilePermissions(logs, PosixFilePermissions.fromString(before));
+
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(logs)))
+                .isEqualTo(after);
+    }
+
+    @Test
+    void aStartLeavesTheModeOfADirectoryThatUsersShare() throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("log"));
+        int modeOfTmp = Integer.parseInt("1777", 8);
+        Files.setAttribute(logs, "unix:mode", modeOfTmp);
+
+        assertThat(run(withDirectories("start"))).isEqualTo(1);
+
+        assertThat((int) Files.getAttribute(logs, "unix:mode") & modeOfTmp).isEqualTo(modeOfTmp);
     }
 
     private String[] withDirectories(String verb) {

@@ -7,6 +7,7 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -38,6 +39,19 @@ final class ReverseMirrorCheckpointTest {
         JOURNAL.write(file);
 
         assertThat(ReverseMirrorCheckpoint.read(file)).contains(JOURNAL);
+    }
+
+    /** The saved records and offsets are written in the same way. */
+    @Test
+    void onlyTheOwnerMayReadTheFile(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("saved.pending");
+        Path leftOver = Files.createFile(directory.resolve("saved.pending.part"));
+        Files.setPosixFilePermissions(leftOver, PosixFilePermissions.fromString("rw-r--r--"));
+
+        JOURNAL.write(file);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 
     @Test

@@ -232,6 +232,26 @@ class LauncherTest {
     }
 
     @Test
+    void theFilesOfBrokersAreClosedToOtherUsers() throws Exception {
+        Path java = ScriptedJava.create(directory.resolve("jdk"), "25.0.3", "umask");
+        Shell user = shell.with("LOGRAFT_JAVA_HOME", java.toString()).with("LOGRAFT_AOT", "off");
+
+        for (String command : List.of(
+                "lograft broker start", "lograft local start", "lograft quickstart", "kafka-server-start.sh f")) {
+            assertThat(user.run(TIMEOUT, "bash", "-c", "umask 022; bin/" + command)
+                            .orFail())
+                    .as(command)
+                    .isEqualTo("0027\n");
+        }
+        assertThat(user.run(TIMEOUT, "bash", "-c", "umask 077; bin/lograft broker start")
+                        .orFail())
+                .isEqualTo("0077\n");
+        assertThat(user.run(TIMEOUT, "bash", "-c", "umask 022; bin/lograft topic list")
+                        .orFail())
+                .isEqualTo("0022\n");
+    }
+
+    @Test
     void onlyTheWorkerForTablesGetsItsJars() throws Exception {
         String jars = "/tables/target/dist/*";
 

@@ -56,7 +56,8 @@ class KafkaTutorialTest {
         assertThat(started.orFail()).startsWith("broker 1 is ready at localhost:" + (port + 2));
         assertThat(started.err())
                 .startsWith("note: ignored, because Lograft does not need these Kafka settings: ")
-                .hasLineCount(1);
+                .endsWith("note: " + directory + " had no data, so this is a new cluster, without topics\n")
+                .hasLineCount(2);
 
         assertThat(type("bin/kafka-topics.sh --create --topic quickstart-events --bootstrap-server localhost:9092")
                         .orFail())
@@ -90,6 +91,41 @@ class KafkaTutorialTest {
         type("bin/kafka-server-stop.sh").orFail();
         assertThat(type("bin/kafka-server-stop.sh").out()).isEqualTo("No kafka server to stop\n");
         port = 0;
+    }
+
+    @Test
+    @Tag("long")
+    void theShippedFileGivesOneClusterFromEachWorkingDirectory() throws Exception {
+        port = FreePorts.forBrokers(1);
+        Path data = directory.resolve("data/server");
+        Path former = Files.createDirectories(directory.resolve("former/data/server"));
+        Files.createFile(former.resolve("meta.properties"));
+
+        Shell.Result refused = startShippedFile("former");
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains(former + " has a broker's data, but log.dirs is " + data);
+
+        Shell.Result first = startShippedFile("first");
+        assertThat(first.orFail()).contains("output in " + data.resolve("broker.out"));
+        assertThat(first.err()).contains(data + " had no data, so this is a new cluster");
+        type("bin/kafka-topics.sh --create --topic kept --bootstrap-server localhost:9092")
+                .orFail();
+        type("bin/kafka-server-stop.sh").orFail();
+
+        assertThat(startShippedFile("second").err()).doesNotContain("new cluster");
+        assertThat(type("bin/kafka-topics.sh --list --bootstrap-server localhost:9092")
+                        .orFail())
+                .isEqualTo("kept\n");
+    }
+
+    private Shell.Result startShippedFile(String workingDirectory) throws Exception {
+        return type("""
+                mkdir -p '%1$s/%2$s' && cd '%1$s/%2$s' &&
+                LOGRAFT_HOME='%1$s' '%3$s/bin/kafka-server-start.sh' -daemon '%3$s/config/server.properties' \\
+                  --override listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:%4$d,grpc://localhost:%5$d,http://localhost:%6$d \\
+                  --override advertised.listeners=PLAINTEXT://localhost:9092 \\
+                  --override controller.quorum.bootstrap.servers=localhost:%4$d
+                """.formatted(directory, workingDirectory, Shell.ROOT, port + 1, port + 2, port + 3));
     }
 
     /** Their scripts start one after the other, and expect no broker to wait for the next. */

@@ -36,6 +36,8 @@ public final class IsolatedHost implements AutoCloseable {
         variables.put("JAVA_HOME", System.getProperty("java.home"));
         // The profiles of the person who runs the tests name real clusters.
         variables.put("XDG_CONFIG_HOME", directory.resolve(".config").toString());
+        // The links lead to the clone, whose data directory a test must leave alone.
+        variables.put("LOGRAFT_HOME", directory.toString());
         variables.put("LOGRAFT_BUILD", "never");
         if (!StartCaches.ARE_MADE) {
             variables.put("LOGRAFT_AOT", "off");

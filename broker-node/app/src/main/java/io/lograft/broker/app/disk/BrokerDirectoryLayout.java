@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Locates, creates and checks a broker's log and metadata directories at startup. It also maintains {@code broker.pid}
@@ -39,7 +40,7 @@ public final class BrokerDirectoryLayout {
 
     /** File that a broker in the background writes its output to. */
     public Path outputFile() {
-        return first().resolve("broker.out");
+        return first().toAbsolutePath().normalize().resolve("broker.out");
     }
 
     /** File of the audit log, unless {@code security.audit.file} names another. */
@@ -105,7 +106,8 @@ public final class BrokerDirectoryLayout {
                 .anyMatch(logs -> real(logs).equals(metadata));
     }
 
-    static Path real(Path path) {
+    /** Returns the absolute path, without symbolic links if it exists. */
+    public static Path real(Path path) {
         try {
             return path.toRealPath();
         } catch (IOException notThere) {
@@ -150,6 +152,25 @@ public final class BrokerDirectoryLayout {
             throw new ConfigException(
                     found + "a log directory" + (hasMetadata ? ", whose metadata are in " + inner : "") + check);
         }
+    }
+
+    /** Closes the log directories to other users. The quorum does that for its own directory. */
+    public void restrictModes() {
+        config.storage().directories().stream().filter(Files::isDirectory).forEach(DirectoryModeRestrictor::restrict);
+    }
+
+    /** Returns a sentence that names the log directory if it has no data yet. Call it before the broker starts. */
+    public Optional<String> noteOnFirstStart() {
+        boolean hasData = Stream.concat(config.storage().directories().stream(), Stream.of(metadataDirectory(config)))
+                .anyMatch(directory -> Files.exists(directory.resolve("meta.properties")));
+        MetadataQuorumConfig quorum = config.metadata();
+        boolean isAlone = config.isVoter()
+                && quorum.voters().size() == 1
+                && quorum.bootstrap().isEmpty();
+        return hasData
+                ? Optional.empty()
+                : Optional.of(first().toAbsolutePath().normalize() + " had no data, so this is a new "
+                        + (isAlone ? "cluster, without topics" : "broker, of a new cluster or of one that is running"));
     }
 
     /** The reserves that keep room for checkpoints and metadata when other programs fill the disks. */
