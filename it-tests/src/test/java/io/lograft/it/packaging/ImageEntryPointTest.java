@@ -10,6 +10,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the image's entry point hands to Java, which is a script here. It needs no Docker. */
 @Tag("packaging")
@@ -51,6 +53,24 @@ class ImageEntryPointTest {
                 .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402,registry://:8081");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "KAFKA_LISTENERS=PLAINTEXT://localhost:9092,CONTROLLER://:9093 | localhost",
+                "KAFKA_CFG_LISTENERS=controller://0.0.0.0:9093,PLAINTEXT://[::1]:9092 | [::1]",
+                "KAFKA_LISTENERS=QUORUM://:9093,A://kafka:9092 KAFKA_CONTROLLER_LISTENER_NAMES=quorum | kafka",
+                "KAFKA_LISTENERS=A://127.0.0.1:9092,B://kafka:29092,C://other:9094 | kafka",
+                "KAFKA_LISTENERS=A://other:9092,B://kafka:29092 KAFKA_INTER_BROKER_LISTENER_NAME=B | kafka",
+                "KAFKA_LISTENERS=A://kafka:29092,CONTROLLER://kafka:9093,B://0.0.0.0:9092 | ''",
+                "KAFKA_LISTENERS=CONTROLLER://kafka:9093 | kafka",
+                "KAFKA_LISTENERS=CONTROLLER://:9093 | ''",
+            })
+    void theImagesOwnPortsAreNoMoreOpenThanKafkasListeners(String variables, String host) throws Exception {
+        assertThat(listenersAfter(variables, ""))
+                .endsWith(",grpc://%1$s:7400,http://%1$s:7402,registry://%1$s:8081".formatted(host));
+    }
+
     @Test
     void theImageKeepsItsDefaultsIfTheBrokerWillIgnoreKafkasVariables() throws Exception {
         String kafkas = "KAFKA_LISTENERS=PLAINTEXT://:29092";
@@ -75,6 +95,7 @@ class ImageEntryPointTest {
         assertThat(probedAfter("LOGRAFT_LISTENERS=http://[::1]:8083,grpc://:7400"))
                 .isEqualTo("::1 8083");
         assertThat(probedAfter("KAFKA_LISTENERS=PLAINTEXT://:29092")).isEqualTo("127.0.0.1 7402");
+        assertThat(probedAfter("KAFKA_LISTENERS=PLAINTEXT://kafka:29092")).isEqualTo("kafka 7402");
         assertThat(probedAfter(kafkas + " LOGRAFT_KAFKA_VARIABLES_ENABLE=false"))
                 .isEqualTo("127.0.0.1 7402");
     }

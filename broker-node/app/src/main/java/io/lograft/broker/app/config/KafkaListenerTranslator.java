@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * <p>Client listeners keep their addresses, and the controller listener becomes {@code raft://}. Kafka has no gRPC
  * port, so the voters on a host take 7400, 7410 and so on in id order, which lets them find each other. A broker that
  * is not a voter takes the next free port of that series. The HTTP port is the gRPC port plus two.
+ * {@link UnnamedListenerHost} chooses the host of these ports.
  *
  * <p>{@code controller.quorum.voters} defines the cluster. If there are only addresses without ids
  * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first address creates the
@@ -86,10 +87,14 @@ final class KafkaListenerTranslator {
      *
      * @param kafka the settings under their Kafka keys
      */
-    static SortedMap<String, String> of(
-            Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachineProbe machine) {
-        return new KafkaListenerTranslator(kafka, self, diskState, machine).settings();
+    static Outcome of(Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachineProbe machine) {
+        KafkaListenerTranslator translator = new KafkaListenerTranslator(kafka, self, diskState, machine);
+        SortedMap<String, String> settings = translator.settings();
+        return new Outcome(settings, translator.notes());
     }
+
+    /** The settings under Lograft's keys, and a note for each line that does not have its apparent effect. */
+    record Outcome(SortedMap<String, String> settings, List<String> notes) {}
 
     /**
      * The history of a broker, as its directories show it.
@@ -124,10 +129,10 @@ final class KafkaListenerTranslator {
         int grpcPort = grpcPort(voters, vote);
         Map<String, HostPort> advertised = advertised();
         SortedMap<String, String> settings = new TreeMap<>();
-        settings.put("listeners", listeners(grpcPort, vote));
+        checkControllerListener(vote.isPresent());
+        settings.put("listeners", listeners(grpcPort, vote, advertisedToBrokers(advertised)));
         voters.ifPresent(all -> settings.put(
                 "metadata.voters", all.stream().map(VoterAddress::toString).collect(Collectors.joining(","))));
-        checkControllerListener(vote.isPresent());
         List<String> bootstrap = bootstrap();
         if (bootstrap.size() > 1) {
             settings.put("metadata.bootstrap.servers", String.join(",", bootstrap));
@@ -163,19 +168,29 @@ final class KafkaListenerTranslator {
                 .orElseGet(() -> voters.map(this::freePort).orElse(GRPC_PORT));
     }
 
-    /** The listeners for brokers are as open as the one by which Kafka's brokers reach each other. */
-    private String listeners(int grpcPort, Optional<VoterAddress> vote) {
-        String host = controller
-                .or(() -> clients.values().stream().findFirst())
-                .map(HostPort::host)
-                .orElse("");
-        int raftPort = controller
-                .map(HostPort::port)
-                .or(() -> vote.map(VoterAddress::raftPort))
-                .orElse(grpcPort + 1);
+    private String listeners(int grpcPort, Optional<VoterAddress> vote, Optional<String> advertisedHost) {
+        HostPort betweenBrokers = nameBetweenBrokers()
+                .map(clients::get)
+                .or(() -> controller)
+                .orElse(own.getOrDefault("grpc", new HostPort("localhost", grpcPort)));
+        UnnamedListenerHost unnamed =
+                new UnnamedListenerHost(List.copyOf(clients.values()), controller, betweenBrokers, machine);
+        Optional<String> reachable = vote.isPresent()
+                ? unnamed.ofVoter(bare(vote.get().host()))
+                : Optional.of(unnamed.ofBroker(advertisedHost));
+        if (reachable.isEmpty() && !own.containsKey("grpc")) {
+            HostPort entry = new HostPort(bare(vote.orElseThrow().host()), grpcPort);
+            throw new IllegalArgumentException("other brokers reach this voter over gRPC at " + entry
+                    + ", and that port also serves records, but no listener for clients has this host; add grpc://"
+                    + entry + " to listeners, or name the voter by the host of such a listener");
+        }
+        String host = reachable.orElse(betweenBrokers.host());
+        HostPort raft = controller.orElseGet(() -> new HostPort(
+                reachable.orElseGet(() -> own.get("grpc").host()),
+                vote.map(VoterAddress::raftPort).orElse(grpcPort + 1)));
         Stream<String> brokers = Stream.of(
                 listener("grpc", new HostPort(host, grpcPort)),
-                listener("raft", new HostPort(host, raftPort)),
+                listener("raft", raft),
                 listener("http", new HostPort(host, grpcPort + 2)));
         return Stream.of(
                         brokers,
@@ -227,8 +242,13 @@ final class KafkaListenerTranslator {
                 && kafka.containsKey("controller.listener.names")
                 && controller.isEmpty()
                 && !own.containsKey("raft")) {
-            throw new IllegalArgumentException("controller.listener.names=" + kafka.get("controller.listener.names")
-                    + " names none of the listeners " + clients.keySet());
+            throw new IllegalArgumentException(
+                    "controller.listener.names=" + kafka.get("controller.listener.names")
+                            + " names none of the listeners " + clients.keySet() + "; add "
+                            + kafka.get("controller.listener.names")
+                                    .split(",", 2)[0]
+                                    .strip()
+                            + "://localhost:PORT to listeners, with a port of its own, or with a host that the other voters reach");
         }
     }
 
@@ -401,10 +421,26 @@ final class KafkaListenerTranslator {
 
     /** Returns the host to advertise to other brokers, if the voter list does not give it. */
     private Optional<String> advertisedToBrokers(Map<String, HostPort> advertised) {
-        return Optional.ofNullable(advertised.get(upperCase(kafka.getOrDefault("inter.broker.listener.name", ""))))
-                .or(() -> advertised.values().stream().findFirst())
+        return nameBetweenBrokers()
+                .flatMap(name -> Optional.ofNullable(advertised.get(name))
+                        // A listener with a host of its own is not reached at that of another.
+                        .or(() -> advertised.values().stream()
+                                .findFirst()
+                                .filter(other -> clients.get(name).isAllInterfaces())))
                 .map(HostPort::host)
                 .filter(host -> !host.isEmpty());
+    }
+
+    /** Returns the name of the listener by which Kafka's brokers reach each other. A pure controller has none. */
+    private Optional<String> nameBetweenBrokers() {
+        return Stream.of(
+                        Stream.ofNullable(kafka.get("inter.broker.listener.name"))
+                                .map(KafkaListenerTranslator::upperCase),
+                        advertised().keySet().stream(),
+                        clients.keySet().stream())
+                .flatMap(names -> names)
+                .filter(clients::containsKey)
+                .findFirst();
     }
 
     /** An address for each listener; one that names none has the host of another. */
@@ -418,6 +454,40 @@ final class KafkaListenerTranslator {
                                 : client.getValue()))
                 .map(address -> "kafka://" + address)
                 .collect(Collectors.joining(","));
+    }
+
+    // ---- notes
+
+    private List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (kafka.containsKey("listeners")) {
+            noteIgnored(List.of("host.name", "port"), "listeners", notes);
+        }
+        Optional<String> first = clients.keySet().stream().findFirst();
+        if (split(kafka.getOrDefault("advertised.listeners", "")).stream()
+                .map(part -> NamedListener.parse("advertised.listeners", part).name())
+                .anyMatch(name -> first.equals(Optional.of(name)))) {
+            noteIgnored(List.of("advertised.host.name", "advertised.port"), "advertised.listeners", notes);
+        }
+        advertised().forEach((name, address) -> {
+            if (isLoopbackText(clients.get(name).host()) && !isLoopbackText(address.host())) {
+                notes.add(name + " is advertised as " + address + ", but listens only at " + clients.get(name)
+                        + "; for clients on other machines, change its host in listeners");
+            }
+        });
+        return notes;
+    }
+
+    private void noteIgnored(List<String> older, String winner, List<String> notes) {
+        List<String> ignored = older.stream().filter(kafka::containsKey).toList();
+        if (!ignored.isEmpty()) {
+            notes.add("ignored " + String.join(", ", ignored) + ": " + winner + " is set, so change that line instead");
+        }
+    }
+
+    /** Looks no name up, because an advertised one may be known only to clients. */
+    private static boolean isLoopbackText(String host) {
+        return host.matches("localhost|::1|127(\\.[0-9]+){3}");
     }
 
     private static List<String> split(String text) {

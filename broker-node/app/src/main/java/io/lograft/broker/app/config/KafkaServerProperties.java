@@ -119,8 +119,9 @@ public record KafkaServerProperties(
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
                         .equals(kafka.getOrDefault(NetworkSettingTable.BROKER_ID.key(), kafka.get("node.id")))) {
-            throw new ConfigException(
-                    "node.id and broker.id from " + origin + " are not the same; leave broker.id out");
+            throw new ConfigException("node.id and broker.id from " + origin + " are not the same; for the id "
+                    + kafka.get(NetworkSettingTable.BROKER_ID.key()) + ", write node.id="
+                    + kafka.get(NetworkSettingTable.BROKER_ID.key()) + " and remove broker.id");
         }
         RemainingSettings remaining = new RemainingSettings();
         kafka.keySet().stream()
@@ -147,7 +148,10 @@ public record KafkaServerProperties(
                                 BrokerConfigKeys.BROKER_ID.defaultText().orElseThrow()),
                         origin));
         try {
-            settings.putAll(KafkaListenerTranslator.of(kafka, self, diskState(settings, machine), machine));
+            KafkaListenerTranslator.Outcome listeners =
+                    KafkaListenerTranslator.of(kafka, self, diskState(settings, machine), machine);
+            settings.putAll(listeners.settings());
+            notes.addAll(listeners.notes());
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }

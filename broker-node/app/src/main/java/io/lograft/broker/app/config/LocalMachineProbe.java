@@ -8,14 +8,18 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
- * Checks whether a host name belongs to this machine, a TCP port is in use, or a file exists. The translation of a
+ * Looks up host names, and checks whether a TCP port is in use or a file exists. The translation of a
  * Kafka broker's settings into Lograft's needs these checks.
  */
 public interface LocalMachineProbe {
     /** Returns true if the host is a name or an address of this machine. */
     boolean isLocalHost(String host);
+
+    /** Returns the address at which a listener with this host would be bound, or empty if the name is unknown. */
+    Optional<InetAddress> address(String host);
 
     /** Returns true if a program listens on this TCP port. */
     boolean isPortInUse(int port);
@@ -32,6 +36,15 @@ public interface LocalMachineProbe {
                     return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
                 } catch (UnknownHostException | SocketException unknown) {
                     return false;
+                }
+            }
+
+            @Override
+            public Optional<InetAddress> address(String host) {
+                try {
+                    return Optional.of(InetAddress.getByName(host));
+                } catch (UnknownHostException unknown) {
+                    return Optional.empty();
                 }
             }
 

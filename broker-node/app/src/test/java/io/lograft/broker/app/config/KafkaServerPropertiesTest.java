@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.setting.RetentionSettingTable;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,11 @@ class KafkaServerPropertiesTest {
         @Override
         public boolean isLocalHost(String host) {
             return Set.of("localhost", "host1").contains(host);
+        }
+
+        @Override
+        public Optional<InetAddress> address(String host) {
+            return host.equals("localhost") ? Optional.of(InetAddress.getLoopbackAddress()) : Optional.empty();
         }
 
         @Override
@@ -73,12 +80,46 @@ class KafkaServerPropertiesTest {
 
     @Test
     void theFileOfTheQuickstartIsOneToo() throws Exception {
-        KafkaServerProperties file =
-                KafkaServerProperties.read(Path.of("../../config/server.properties"), List.of(), Machine.FRESH);
+        KafkaServerProperties file = quickstart();
         assertThat(file.settings())
-                .containsEntry("listeners", "grpc://:7400,raft://:9093,http://:7402,kafka://:9092")
+                .containsEntry(
+                        "listeners",
+                        "grpc://localhost:7400,raft://localhost:9093,http://localhost:7402,kafka://localhost:9092")
                 .containsEntry("metadata.voters", "1@localhost:9093/7400");
-        assertThat(ConfigLoader.read(file, Map.of()).config().isVoter()).isTrue();
+        LoadedBrokerConfig loaded = ConfigLoader.read(file, Map.of("LOGRAFT_HOME", "/no/lograft"));
+        assertThat(loaded.config().isVoter()).isTrue();
+        assertThat(loaded.config().storage().directories()).containsExactly(Path.of("/no/lograft/data/server"));
+        assertThat(loaded.config().metadata().directory()).isEqualTo(Path.of("/no/lograft/data/server"));
+        assertThat(file.notes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "broker.id=2 | for the id 2, write node.id=2 and remove broker.id",
+                "listeners=PLAINTEXT://:9094 | add CONTROLLER://localhost:PORT to listeners",
+            })
+    void aTutorialsLineThatDoesNotFitTheQuickstartsFileGetsAdvice(String line, String advice) {
+        assertThatThrownBy(() -> quickstart(line)).hasMessageContaining(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "advertised.host.name=host1 | ignored advertised.host.name: advertised.listeners is set",
+                "advertised.port=9094 | ignored advertised.port: advertised.listeners is set",
+                "host.name=host1 | ignored host.name: listeners is set",
+                "port=9094 | ignored port: listeners is set",
+                "advertised.listeners=PLAINTEXT://host1:9092 | PLAINTEXT is advertised as host1:9092, but listens only at localhost:9092",
+            })
+    void aTutorialsLineWithoutItsEffectInTheQuickstartsFileIsNamed(String line, String note) throws Exception {
+        assertThat(quickstart(line).notes()).singleElement().asString().startsWith(note);
+    }
+
+    private static KafkaServerProperties quickstart(String... overrides) throws ConfigException {
+        return KafkaServerProperties.read(Path.of("../../config/server.properties"), List.of(overrides), Machine.FRESH);
     }
 
     @Test
@@ -194,7 +235,8 @@ class KafkaServerPropertiesTest {
                 .containsEntry("message.timestamp.before.max.ms", "5")
                 .containsEntry("message.timestamp.after.max.ms", "5");
         assertThat(file.notes())
-                .hasSize(5)
+                .hasSize(6)
+                .anyMatch(note -> note.contains("listens only at localhost:9192"))
                 .anyMatch(note -> note.startsWith("ignored replica.selector.class: there are no plug-ins"))
                 .anyMatch(note -> note.startsWith("ignored unclean.leader.election.enable: "))
                 .anyMatch(note -> note.startsWith("ignored ssl.keystore.location: security.dir turns on TLS"))
