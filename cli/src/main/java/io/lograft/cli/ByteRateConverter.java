@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.SettingUnit;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -10,6 +11,8 @@ public final class ByteRateConverter implements ITypeConverter<Long> {
     public Long convert(String text) {
         try {
             return SettingUnit.BYTES.parse(text);
+        } catch (AmbiguousValueException ambiguous) {
+            throw new TypeConversionException("'" + text + "': " + ambiguous.getMessage());
         } catch (IllegalArgumentException wrong) {
             throw new TypeConversionException("'" + text + "' is not a number of " + SettingUnit.BYTES.description());
         }

@@ -1,7 +1,6 @@
 package io.lograft.cli;
 
 import io.lograft.client.Operations;
-import io.lograft.model.SettingUnit;
 import java.util.List;
 import java.util.Map;
 
@@ -16,8 +15,7 @@ public final class CliSettingsPrinter {
         return table;
     }
 
-    public static void noteSeconds(CliContext context, Map<String, String> configs) {
-        configs.forEach((key, value) -> SettingUnit.secondsNote(key, value)
-                .ifPresent(note -> context.err().println("note: " + note)));
+    public static void noteTimes(CliContext context, Map<String, String> configs) {
+        SettingTimeNotes.of(configs).forEach(note -> context.err().println("note: " + note));
     }
 }

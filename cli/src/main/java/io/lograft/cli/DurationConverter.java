@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.SettingUnit;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
@@ -21,6 +22,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         Duration time;
         try {
             time = Duration.ofMillis(SettingUnit.MILLISECONDS.parse(text));
+        } catch (AmbiguousValueException ambiguous) {
+            throw new TypeConversionException("'" + text + "': " + ambiguous.getMessage());
         } catch (IllegalArgumentException wrong) {
             throw new TypeConversionException(expected);
         }

@@ -3,19 +3,24 @@ package io.lograft.cli;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.Year;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Parses a timestamp on the command line. It is either a date and time with a zone, or a number of seconds,
- * milliseconds, microseconds or nanoseconds since the epoch, whose magnitude decides the unit. Pure.
+ * milliseconds, microseconds or nanoseconds since the epoch, whose magnitude decides the unit. A number is refused
+ * if it may be a date without separators, or lies far in the future: a reset to it would skip every unread record.
  */
 public final class TimestampParser {
     /** The forms that {@link #parse} takes, for descriptions of options. */
@@ -38,7 +43,51 @@ public final class TimestampParser {
             .appendPattern("[XXX][XX][X]")
             .toFormatter(Locale.ROOT);
 
+    /** What {@code date} prints without separators, in the orders that people use. */
+    private static final List<String> DATES_IN_DIGITS = List.of(
+            "uuuuMM",
+            "uuMMdd",
+            "uuuuMMdd",
+            "ddMMuuuu",
+            "MMdduuuu",
+            "uuuuMMddHH",
+            "uuuuMMddHHmm",
+            "uuMMddHHmmss",
+            "uuuuMMddHHmmss",
+            "uuuuMMddHHmmssSSS");
+
+    private static final int YEAR_MIN = 2000;
+    private static final Duration AHEAD_MAX = Duration.ofDays(366);
+
     private TimestampParser() {}
+
+    /** Returns the line that shows the user which time a command has understood. */
+    public static String note(Instant time) {
+        return "the time is taken as " + time;
+    }
+
+    /** Returns true if the text is a number, whose unit {@link #parse} infers. */
+    public static boolean isNumber(String text) {
+        return NUMBER.matcher(text.strip()).matches();
+    }
+
+    /** Returns true if these digits are also a date from 2000 to next year. */
+    public static boolean mayBeDate(String digits) {
+        return DATES_IN_DIGITS.stream().anyMatch(form -> isDate(digits, form));
+    }
+
+    private static boolean isDate(String digits, String form) {
+        if (digits.length() != form.length()) {
+            return false;
+        }
+        try {
+            int year =
+                    DateTimeFormatter.ofPattern(form, Locale.ROOT).parse(digits).get(ChronoField.YEAR);
+            return year >= YEAR_MIN && year <= Year.now(ZoneOffset.UTC).getValue() + 1;
+        } catch (DateTimeException noDate) {
+            return false;
+        }
+    }
 
     /** Parses a timestamp. Throws IllegalArgumentException if it is malformed or lacks a zone. */
     public static Instant parse(String text) {
@@ -53,12 +102,23 @@ public final class TimestampParser {
     private static Instant parse(String text, ZoneOffset fallback) {
         String trimmed = text.strip();
         try {
-            return NUMBER.matcher(trimmed).matches()
-                    ? sinceEpoch(new BigDecimal(trimmed))
-                    : dateTime(trimmed, fallback);
+            return isNumber(trimmed) ? number(trimmed) : dateTime(trimmed, fallback);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("'" + text + "' is neither " + FORMS, e);
         }
+    }
+
+    private static Instant number(String text) {
+        if (mayBeDate(text.replaceFirst("\\..*", ""))) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' may be a date, or a time since the epoch; write it like 2026-01-31T12:00:00Z");
+        }
+        Instant time = sinceEpoch(new BigDecimal(text));
+        if (time.isAfter(Instant.now().plus(AHEAD_MAX))) {
+            throw new IllegalArgumentException("'" + text + "' would be " + time
+                    + ", more than a year from now; write the time like 2026-01-31T12:00:00Z");
+        }
+        return time;
     }
 
     private static Instant sinceEpoch(BigDecimal number) {

@@ -50,4 +50,31 @@ class TimestampParserTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'" + text + "' is neither " + TimestampParser.FORMS);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "20260131",
+                "2026013112",
+                "202601311200",
+                "20260131120000",
+                "20260131120000.5",
+                "20260131120000123",
+                "260131",
+                "260131120000",
+                "31012026",
+                "01312026",
+                "202601"
+            })
+    void aNumberThatIsAlsoADateIsRefused(String text) {
+        assertThatThrownBy(() -> TimestampParser.parseUtc(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("may be a date", "2026-01-31T12:00:00Z");
+    }
+
+    @Test
+    void aNumberFarInTheFutureIsRefusedButSuchADateIsNot() {
+        assertThatThrownBy(() -> TimestampParser.parse("9999999999")).hasMessageContaining("2286-11-20T17:46:39Z");
+        assertThat(TimestampParser.parse("2286-11-20T17:46:39Z")).isEqualTo(Instant.ofEpochSecond(9_999_999_999L));
+    }
 }

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,13 +80,41 @@ public enum SettingUnit {
 
     /**
      * Parses a number with optional underscores and an optional unit. Throws IllegalArgumentException if it is invalid,
-     * or not a whole number in this unit.
+     * or not a whole number in this unit, and {@link AmbiguousValueException} if it has two meanings.
      */
     public long parse(String text) {
         Matcher matcher = NUMBER.matcher(text.length() > CHARS_MAX ? "" : text);
         if (!matcher.matches()) {
             throw new NumberFormatException("not a number");
         }
+        long number = number(matcher);
+        Optional<String> ambiguity = ambiguity(matcher);
+        if (ambiguity.isPresent()) {
+            throw new AmbiguousValueException(ambiguity.get(), number);
+        }
+        return number;
+    }
+
+    private Optional<String> ambiguity(Matcher parts) {
+        String fraction = Objects.requireNonNullElse(parts.group(2), "");
+        String word = Objects.requireNonNullElse(parts.group(3), "");
+        String amount = parts.group(1) + fraction;
+        if (this != BYTES && word.equals("M")) {
+            return Optional.of(
+                    "M may mean minutes or months; write " + amount + "min, or a number of days such as 30d");
+        }
+        if (amount.matches("[1-9][0-9]{0,2}\\.000")) {
+            return Optional.of("the dot may separate thousands or a fraction; write " + amount.replace(".", "") + word
+                    + " or " + parts.group(1) + word);
+        }
+        if (word.matches("[KMGT]i?b") && parts.group().endsWith("/s")) {
+            return Optional.of(
+                    word + "/s may mean bits or bytes; for bytes, write " + amount + word.replace('b', 'B') + "/s");
+        }
+        return Optional.empty();
+    }
+
+    private long number(Matcher matcher) {
         String digits = matcher.group(1).replace("_", "");
         String fraction = matcher.group(2);
         String word = matcher.group(3);

@@ -18,6 +18,11 @@ class SettingUnitTest {
         "log.retention.ms, 500ms, 500",
         "log.retention.ms, 60min, 3600000",
         "log.retention.ms, 1.5h, 5400000",
+        "log.retention.ms, 6m, 360000",
+        "log.retention.ms, 6 MIN, 360000",
+        "log.retention.ms, 1.500s, 1500",
+        "retention.bytes, 6M, 6291456",
+        "retention.bytes, 1Gb, 1073741824",
         "log.retention.hours, 7d, 168",
         "log.retention.hours, 168, 168",
         "offsets.retention.minutes, 2 weeks, 20160",
@@ -53,6 +58,21 @@ class SettingUnitTest {
     })
     void anAmbiguousValueOrAUnitOfAnotherKindIsRefused(String setting, String text) {
         assertThatThrownBy(() -> SettingUnit.of(setting).parse(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 6M, write 6min",
+        "retention.ms, 1.5 M, write 1.5min",
+        "offsets.retention.minutes, 1M, a number of days",
+        "retention.ms, 600.000, write 600000",
+        "retention.bytes, 1.000GB, write 1000GB",
+        "log.cleaner.io.max.bytes.per.second, 100Mb/s, write 100MB/s",
+    })
+    void aValueWithTwoMeaningsIsRefusedWithAClearSpelling(String setting, String text, String advice) {
+        assertThatThrownBy(() -> SettingUnit.of(setting).parse(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(advice);
     }
 
     @Test

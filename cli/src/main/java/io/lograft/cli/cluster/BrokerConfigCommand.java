@@ -61,7 +61,7 @@ final class BrokerConfigCommand extends ConnectedCommand {
         }
         Operations.AlteredSettings outcome = operations.alterSettings(
                 brokerId == null ? OptionalInt.empty() : OptionalInt.of(brokerId), set, removed);
-        CliSettingsPrinter.noteSeconds(context, set);
+        CliSettingsPrinter.noteTimes(context, set);
         return CliCommandResult.of(new Changed(Optional.ofNullable(brokerId), set, removed, outcome.notes()), out -> {
             String changed = brokerId == null ? "all brokers" : "broker " + brokerId;
             out.println(outcome.isUnchanged() ? "changed nothing" : "changed " + changed);

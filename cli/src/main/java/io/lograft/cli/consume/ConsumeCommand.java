@@ -14,6 +14,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.ReplacedNames;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -159,6 +160,9 @@ public final class ConsumeCommand extends ConnectedCommand {
         topics.addAll(namedTopics);
         RecordOutputTemplate recordFormat = checked("--format", format, RecordOutputTemplate::new);
         ConsumeStartOffset from = checked(start.timestamp == null ? "--offset" : "--timestamp", start, Start::offset);
+        if (from instanceof ConsumeStartOffset.Since(Instant time) && TimestampParser.isNumber(start.timestamp)) {
+            context.err().println(TimestampParser.note(time));
+        }
         check(!topics.isEmpty() || include != null, "a topic is missing");
         check(start.last == null || start.last >= 0, "--last " + start.last + " is negative");
         check(

@@ -16,8 +16,10 @@ import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.group.OffsetMove;
 import io.lograft.client.group.OffsetTarget;
+import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.SettingUnit;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -25,7 +27,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -148,16 +149,21 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         Optional<String> undo = isToChange ? undo(context, id, plan.moves(), isNewGroup) : Optional.empty();
         boolean isChanged = isToChange;
         return CliCommandResult.of(json(id, plan, isChanged, undo), out -> {
-            if (!isAsking) {
-                out.print(table(plan));
-            }
-            if (!isChanged) {
-                out.println("nothing was changed");
-            }
-            // Scripts read the table; notes for people go to the other stream.
-            plan.time().ifPresent(time -> context.err().println("the time is taken as " + time));
-            undo.ifPresent(command -> context.err().println("to undo this: " + command));
-        });
+                    if (!isAsking) {
+                        out.print(table(plan));
+                    }
+                    if (!isChanged) {
+                        out.println("nothing was changed");
+                    }
+                })
+                .then(() -> {
+                    if (context.isJson()) {
+                        return;
+                    }
+                    // Scripts read the table; notes for people go to the other stream, also in Kafka's script.
+                    plan.time().ifPresent(time -> context.err().println(TimestampParser.note(time)));
+                    undo.ifPresent(command -> context.err().println("to undo this: " + command));
+                });
     }
 
     // ---- planning
@@ -223,14 +229,12 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     }
 
     private static Duration duration(String text) {
-        Matcher simple = Pattern.compile("([0-9]{1,9})([smhdSMHD])").matcher(text);
         try {
-            if (!simple.matches()) {
-                return Duration.parse(text).abs();
-            }
-            String number = simple.group(1);
-            String unit = simple.group(2).toUpperCase(Locale.ROOT);
-            return Duration.parse(unit.equals("D") ? "P" + number + "D" : "PT" + number + unit);
+            return text.matches("[0-9]{1,9}[smhdSMHD]")
+                    ? Duration.ofMillis(SettingUnit.MILLISECONDS.parse(text))
+                    : Duration.parse(text).abs();
+        } catch (AmbiguousValueException ambiguous) {
+            throw new IllegalArgumentException("'" + text + "': " + ambiguous.getMessage(), ambiguous);
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException("'" + text + "' is not a duration like PT1H30M, P7D, 90m or 7d", e);
         }

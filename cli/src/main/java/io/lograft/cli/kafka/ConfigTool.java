@@ -2,6 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
+import io.lograft.cli.SettingTimeNotes;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Work;
 import java.util.LinkedHashMap;
@@ -53,6 +54,7 @@ final class ConfigTool {
             return TranslatedKafkaCommand.of(
                     line, step(command.with("--remove", change.deleted()), new Output.FixedText(done + "\n")));
         }
+        line.notes().addAll(SettingTimeNotes.of(change.set()));
         Work work = first.hasQuotas()
                 ? new QuotaAndScramConfigTool(entities).alteration(change)
                 : new TopicBrokerGroupConfigTool(first).alteration(change);

@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.cli.TimestampParser;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
@@ -64,6 +65,11 @@ final class GetOffsetsTool {
                 if (!time.matches("[0-9]{1,18}")) {
                     throw new KafkaToolUsageException("--time " + time + " is not one of latest (-1), earliest (-2),"
                             + " max-timestamp (-3), and milliseconds since 1970");
+                }
+                if (TimestampParser.mayBeDate(time)) {
+                    throw new KafkaToolUsageException(
+                            "--time " + time
+                                    + " may be a date, but this option takes milliseconds since 1970, as \"date +%s000\" prints them");
                 }
                 yield search(line, requested, Long.parseLong(time));
             }

@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.TimestampParser;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
                 switch (option) {
                     case "to-earliest" -> new Position(OffsetSpec.earliest());
                     case "to-latest" -> new Position(OffsetSpec.latest());
-                    case "to-datetime" -> new Position(OffsetSpec.forTimestamp(timeMs(line.required(option))));
+                    case "to-datetime" -> new Position(OffsetSpec.forTimestamp(timeMs(line)));
                     case "to-offset" ->
                         new Fixed(TransactionTool.number(line, option, 0, Long.MAX_VALUE)
                                 .orElseThrow());
@@ -59,9 +60,12 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
                 });
     }
 
-    private static long timeMs(String text) {
+    private static long timeMs(KafkaToolCommandLine line) {
+        String text = line.required("to-datetime");
         try {
-            return Math.max(0, TimestampParser.parseUtc(text).toEpochMilli());
+            Instant time = TimestampParser.parseUtc(text);
+            line.notes().add(TimestampParser.note(time));
+            return Math.max(0, time.toEpochMilli());
         } catch (IllegalArgumentException e) {
             throw new KafkaToolUsageException("--to-datetime " + text + ": " + e.getMessage());
         }

@@ -6,6 +6,7 @@ import io.lograft.broker.report.QueueTextFormatter;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.CliSettingsPrinter;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.WaitNotice;
@@ -77,6 +78,9 @@ public final class QueueCommands extends ParentOnlyCommand {
                 throw new CliFailure(
                         "QUEUE_EXISTS", "queue '" + queue + "' exists already. To change it, use lograft queue alter");
             }
+            if (isCreated) {
+                CliSettingsPrinter.noteTimes(context, wanted.settings());
+            }
             QueueDescription now = cluster.queues().describe(queue);
             record Created(@Json.Flat QueueJson.DescribedQueue queue, boolean created) {}
             Created json = new Created(QueueJson.queue(now), isCreated);
@@ -112,6 +116,7 @@ public final class QueueCommands extends ParentOnlyCommand {
             }
             if (!settings.isEmpty() || !removed.isEmpty()) {
                 cluster.queues().alter(queue, settings, removed);
+                CliSettingsPrinter.noteTimes(context, settings);
             }
             if (!topics.isEmpty()) {
                 cluster.queues().addTopics(queue, topics);

@@ -15,6 +15,7 @@ import io.lograft.client.queue.Queues;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +86,7 @@ final class ResetQueueCommand extends QueueSubcommand {
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         Queues queues = cluster.queues();
         Map<TopicPartition, Long> plan = new TreeMap<>(
-                target.offsets != null ? planOffsets(queues) : queues.planReset(queue, offsetTarget(), topics));
+                target.offsets != null ? planOffsets(queues) : queues.planReset(queue, offsetTarget(context), topics));
         QueueDescription before = queues.describe(queue);
         List<Moved> moves = moves(before, plan);
         boolean isWanted = !confirmation.isDryRun() && !plan.isEmpty();
@@ -104,16 +105,21 @@ final class ResetQueueCommand extends QueueSubcommand {
         });
     }
 
-    private OffsetTarget offsetTarget() {
+    private OffsetTarget offsetTarget(CliContext context) {
         if (target.isEarliest) {
             return OffsetTarget.earliest();
         }
         if (target.isLatest) {
             return OffsetTarget.latest();
         }
-        return target.offset != null
-                ? OffsetTarget.offset(target.offset)
-                : OffsetTarget.timestamp(parsed("--to-timestamp", target.timestamp, TimestampParser::parse));
+        if (target.offset != null) {
+            return OffsetTarget.offset(target.offset);
+        }
+        Instant time = parsed("--to-timestamp", target.timestamp, TimestampParser::parse);
+        if (TimestampParser.isNumber(target.timestamp)) {
+            context.err().println(TimestampParser.note(time));
+        }
+        return OffsetTarget.timestamp(time);
     }
 
     /** An offset outside a partition's log is moved to its start or end, as any other target is. */

@@ -101,7 +101,7 @@ public final class TopicCommand extends ParentOnlyCommand {
                 created = creation.create();
                 creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
             }
-            CliSettingsPrinter.noteSeconds(context, configs);
+            CliSettingsPrinter.noteTimes(context, configs);
             return CliCommandResult.of(
                             new TopicJson.Created(TopicJson.Listed.of(created), true),
                             "created topic " + created.name() + " with "
@@ -193,7 +193,7 @@ public final class TopicCommand extends ParentOnlyCommand {
                     .filter(key -> !SettingTable.ofTopics().containsKey(key))
                     .forEach(key ->
                             context.err().println("note: topics have no setting " + TerminalEscaper.escapeLine(key)));
-            CliSettingsPrinter.noteSeconds(context, configs);
+            CliSettingsPrinter.noteTimes(context, configs);
             return CliCommandResult.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
         }
     }

@@ -12,6 +12,8 @@ import io.lograft.model.TopicPartition;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,10 +168,20 @@ class GroupCommandsTest {
     /** What date +%s prints, and what people paste. */
     @Test
     void timesAreTakenAsTheyAreMeantAndShown() {
-        assertThat(run("group", "reset-offsets", "billing", "--to-timestamp", "4102444800", "--dry-run"))
+        Instant tomorrow = Instant.now().plus(1, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
+        assertThat(run(
+                        "group",
+                        "reset-offsets",
+                        "billing",
+                        "--to-timestamp",
+                        Long.toString(tomorrow.getEpochSecond()),
+                        "--dry-run"))
                 .isZero();
         assertThat(out.lines()).element(1).isEqualTo("orders          0    4   10");
-        assertThat(err).isEqualTo("the time is taken as 2100-01-01T00:00:00Z\n");
+        assertThat(err).isEqualTo("the time is taken as " + tomorrow + "\n");
+        assertThat(run("group", "reset-offsets", "billing", "--by-duration", "1M"))
+                .isEqualTo(2);
+        assertThat(err).contains("minutes or months");
         assertThat(run("group", "reset-offsets", "billing", "--to-datetime", "2100-01-01T00:00:00.000", "--dry-run"))
                 .isZero();
         assertThat(err).isEqualTo("the time is taken as 2100-01-01T00:00:00Z\n");

@@ -141,6 +141,21 @@ class ToolOutputTest {
     }
 
     @Test
+    void aTimeThatIsEasyToMisreadIsRepeatedInWords() {
+        assertThat(run("kafka-topics.sh", "--create", "--topic", "orders", "--config", "retention.ms=6m"))
+                .isZero();
+        assertThat(err).isEqualTo("note: retention.ms=6m is 6 minutes\n");
+
+        assertThat(run("kafka-configs.sh", "--topic", "orders", "--alter", "--add-config", "retention.ms=90061000"))
+                .isZero();
+        assertThat(err).isEqualTo("note: retention.ms=90061000 is 1 day 1 hour 1 minute 1 second\n");
+
+        assertThat(run("kafka-get-offsets.sh", "--topic", "orders", "--time", "20260131120000"))
+                .isEqualTo(1);
+        assertThat(err).contains("may be a date");
+    }
+
+    @Test
     void recordsAreWrittenAndReadInTheFormatOfTheConsole() {
         cluster.createTopic("orders", 1);
         System.setIn(new ByteArrayInputStream("k1:größe\nk2:NULL\n".getBytes(StandardCharsets.UTF_8)));

@@ -1,5 +1,6 @@
 package io.lograft.metadata.setting;
 
+import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.SettingUnit;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +100,16 @@ public record Setting<T>(
     /** Reads a value as people write it. Throws IllegalArgumentException if it is not allowed. */
     public T read(String written) {
         return values.parse(plain(written));
+    }
+
+    /** Returns why this value is refused, if the reason is that it has two meanings. */
+    public Optional<String> ambiguity(String written) {
+        try {
+            var _ = read(written);
+            return Optional.empty();
+        } catch (IllegalArgumentException refused) {
+            return refused instanceof AmbiguousValueException ? Optional.of(refused.getMessage()) : Optional.empty();
+        }
     }
 
     /** Returns true if this value is allowed, but is replaced with the nearest one that the broker supports. */

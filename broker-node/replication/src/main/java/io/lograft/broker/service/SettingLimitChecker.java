@@ -35,14 +35,15 @@ public final class SettingLimitChecker {
 
     private SettingLimitChecker() {}
 
-    /** Returns a refusal if a topic setting, as written by the user, exceeds a limit. */
+    /** Returns a refusal if a topic setting, as written by the user, has two meanings or exceeds a limit. */
     static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written, OnExcess onExcess) {
-        return refusal(ofTopic(written), onExcess);
+        return refusalOfAmbiguous(SettingTable.ofTopics()::get, written).or(() -> refusal(ofTopic(written), onExcess));
     }
 
-    /** Returns a refusal if a broker or group setting exceeds a limit. */
+    /** Returns a refusal if a broker or group setting has two meanings or exceeds a limit. */
     static Optional<MetadataCommandReply> refusal(SettingsOwner owner, Map<String, String> written, OnExcess onExcess) {
-        return refusal(of(owner, written), onExcess);
+        return refusalOfAmbiguous(key -> settingOf(owner, key), written)
+                .or(() -> refusal(of(owner, written), onExcess));
     }
 
     /** Returns a refusal if a group's session timeout is outside the range that this broker allows. */
@@ -75,11 +76,24 @@ public final class SettingLimitChecker {
     }
 
     public static List<Excess> of(SettingsOwner owner, Map<String, String> settings) {
-        return excesses(
-                key -> owner.kind() == SettingsOwner.Kind.GROUP
-                        ? SettingTable.ofGroups().get(key)
-                        : changeableOfBrokers(key),
-                settings);
+        return excesses(key -> settingOf(owner, key), settings);
+    }
+
+    private static Setting<?> settingOf(SettingsOwner owner, String key) {
+        return owner.kind() == SettingsOwner.Kind.GROUP
+                ? SettingTable.ofGroups().get(key)
+                : changeableOfBrokers(key);
+    }
+
+    private static Optional<MetadataCommandReply> refusalOfAmbiguous(
+            Function<String, Setting<?>> table, Map<String, String> written) {
+        return written.entrySet().stream()
+                .flatMap(one -> Optional.ofNullable(table.apply(one.getKey()))
+                        .flatMap(setting -> setting.ambiguity(one.getValue()))
+                        .map(reason -> one.getKey() + "=" + one.getValue().strip() + ": " + reason)
+                        .stream())
+                .findFirst()
+                .map(message -> MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, message));
     }
 
     /** Returns null for a setting that cannot be changed at run time, which the quorum refuses whatever its value is. */

@@ -9,6 +9,7 @@ import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.AmbiguousValueException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -85,6 +86,9 @@ final class DeclaredSettingParser {
                 .orElse(setting);
         try {
             var unused = strict.read(written);
+        } catch (AmbiguousValueException ambiguous) {
+            throw position.mistake(
+                    key + " is '" + TopicNameAndConfigValidator.abbreviate(written) + "': " + ambiguous.getMessage());
         } catch (IllegalArgumentException refused) {
             throw position.mistake(key + " is '" + TopicNameAndConfigValidator.abbreviate(written) + "', allowed is "
                     + setting.allowed());

@@ -7,6 +7,7 @@ import static io.lograft.metadata.setting.TopicPolicySettingTable.REPLICAS_MIN;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.lograft.broker.service.policy.TopicPolicySettingRule.Source;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.Amount;
@@ -28,11 +29,13 @@ public final class TopicPolicy {
     private static final Setting<Pattern> RESERVED =
             TopicPolicySettingTable.RESERVE_DELETED_PATTERN.readAs(TopicPolicy::pattern);
     private static final Setting<List<TopicPolicySettingRule>> RULES =
-            TopicPolicySettingTable.SETTINGS.readAs(TopicPolicySettingRule::parseAll);
+            TopicPolicySettingTable.SETTINGS.readAs(text -> TopicPolicySettingRule.parseAll(text, Source.STORED));
+    private static final Setting<List<TopicPolicySettingRule>> NEW_RULES =
+            TopicPolicySettingTable.SETTINGS.readAs(text -> TopicPolicySettingRule.parseAll(text, Source.USER));
 
     /** All settings of a policy. Their {@code read} refuses a wrong pattern or rule, which the quorum does not. */
     public static final List<Setting<?>> SETTINGS =
-            List.of(NAME, PARTITIONS_MIN, PARTITIONS_MAX, REPLICAS_MIN, REPLICAS_MAX, RULES, RESERVED, EXEMPT);
+            List.of(NAME, PARTITIONS_MIN, PARTITIONS_MAX, REPLICAS_MIN, REPLICAS_MAX, NEW_RULES, RESERVED, EXEMPT);
 
     /**
      * A rule that is broken.

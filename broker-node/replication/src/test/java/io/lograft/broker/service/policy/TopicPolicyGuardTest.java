@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,6 +331,39 @@ final class TopicPolicyGuardTest {
                 0,
                 false,
                 false));
+    }
+
+    @Test
+    void aTimeWithTwoMeaningsNeverBecomesACommand() {
+        create("t", 1, 1, Map.of());
+        MetadataCommandSubmitter unreachable = command -> {
+            throw new AssertionError("submitted: " + command);
+        };
+        var service = new TopicAdminService(unreachable, ConfiguredTopicDefaults.STANDARD, world::image);
+        Map<String, String> months = Map.of("retention.ms", "6M");
+
+        assertThat(List.of(
+                        service.create("u", 1, 1, months, false).join(),
+                        service.alter("t", months, List.of(), false).join(),
+                        change(unreachable, SettingsOwner.ALL_BROKERS, "log.retention.ms", "6M"),
+                        change(unreachable, SettingsOwner.group("q"), "share.record.lock.duration.ms", "6M"),
+                        change(unreachable, SettingsOwner.ALL_BROKERS, "topic.policy.settings", "retention.ms=..6M")))
+                .allSatisfy(reply -> assertThat(reply.message()).contains("minutes or months", "6min"));
+    }
+
+    @Test
+    void aStoredRuleKeepsTheMeaningThatItHadWhenItWasWritten() {
+        String rules = "retention.ms=1M..6M, retention.bytes=..1.000M, segment.ms=600.000..";
+        world.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS,
+                new TreeMap<>(Map.of("topic.policy.settings", rules)),
+                new TreeSet<>(),
+                false));
+
+        create("t", 1, 1, Map.of("retention.ms", "6min", "retention.bytes", "1MB"));
+
+        assertThat(alter("t", Map.of("retention.ms", "7min")).message()).contains("retention.ms=1M..6M");
+        assertThat(alter("t", Map.of("retention.bytes", "2MB")).message()).contains("retention.bytes=..1.000M");
     }
 
     @Test
