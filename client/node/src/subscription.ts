@@ -215,6 +215,11 @@ export class Subscription implements AsyncIterable<LogRecord> {
     const timestampMs = Math.floor(Number(time));
     if (!Number.isSafeInteger(timestampMs) || timestampMs < 0)
       throw new RangeError(`${String(time)} is no time since 1970`);
+    if (!(time instanceof Date) && ((timestampMs >= 1e9 && timestampMs < 1e10) || timestampMs >= 1e13)) {
+      throw new RangeError(
+        `${time} looks like seconds, a finer unit or a date; give milliseconds since 1970, or a Date`,
+      );
+    }
     this.#seek(partitions, { timestampMs });
   }
 

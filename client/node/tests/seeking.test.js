@@ -190,6 +190,13 @@ test("lost and revoked partitions cancel the end, until it is reported again", (
   }
 });
 
+test("a time that is plausible only in another unit is refused", () => {
+  const orders = subscribe(scriptedConnection(serves(records(0))), {});
+  for (const number of [Date.now() / 1000, Date.now() * 1000, 20260131120000]) {
+    assert.throws(() => orders.seekToTime(number, []), /milliseconds since 1970/);
+  }
+});
+
 test("seeks and pauses of all partitions are refused before reading has begun", async () => {
   const orders = subscribe(scriptedConnection(serves(records(0))), {});
   const calls = [

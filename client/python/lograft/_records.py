@@ -146,6 +146,10 @@ def epoch_ms(time: datetime | float) -> int:
     time_ms = round(time.timestamp() * 1_000_000) // 1000 if isinstance(time, datetime) else int(time)
     if time_ms < 0:
         raise ValueError(f"the time {time} is before 1970")
+    if not isinstance(time, datetime) and (10**9 <= time_ms < 10**10 or time_ms >= 10**13):
+        raise ValueError(
+            f"the time {time} looks like seconds, a finer unit or a date; give milliseconds since 1970, or a datetime"
+        )
     return time_ms
 
 

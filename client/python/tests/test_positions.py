@@ -11,6 +11,7 @@ from test_subscription import PARTITION, records
 
 from lograft import Cluster, LograftError, aio
 from lograft._reading import Callbacks, Reading
+from lograft._records import epoch_ms
 from lograft.v1 import log_service_pb2 as log
 
 ORDERS = ("orders", 0)
@@ -35,6 +36,14 @@ def fences(*responses):
                 yield log.SubscribeResponse(committed=[{**PARTITION, "failure": {"code": "ERROR_CODE_ILLEGAL_GENERATION"}}])
 
     return script
+
+
+class TimeTest(unittest.TestCase):
+    def test_a_number_that_is_plausible_only_in_another_unit_is_refused(self):
+        for number in (time.time(), time.time_ns(), 20260131120000):
+            with self.subTest(number), self.assertRaisesRegex(ValueError, "milliseconds since 1970"):
+                epoch_ms(number)
+        self.assertEqual([epoch_ms(0), epoch_ms(1769860800123)], [0, 1769860800123])
 
 
 class PauseTest(unittest.TestCase):
