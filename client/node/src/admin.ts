@@ -1,5 +1,6 @@
 // Manages topics, groups and queues, by the native services. The connected broker relays to coordinators.
 
+import { hash } from "node:crypto";
 import { type Connection, type Link, loadProtos, type Method, metadataService, Retries } from "./connection";
 import type { GroupDescription, QueueDescription, TopicDescription } from "./descriptions";
 import { known, LograftError, ofFailure } from "./errors";
@@ -26,6 +27,13 @@ const QUEUE_DEFAULTS = {
   "share.retry.backoff.ms": "1000",
   "share.retry.backoff.max.ms": "300000",
 };
+
+/** Ends with a hash if a topic cannot have the queue's name, so that no two queues share it. The Java SDK derives the same. */
+export function deadLetterTopic(queue: string): string {
+  if (/^[a-zA-Z0-9._-]{0,245}$/.test(queue) && !/_[0-9a-f]{16}$/.test(queue)) return `dlq.${queue}`;
+  const legal = queue.replace(/[^a-zA-Z0-9._-]/gu, "_");
+  return `dlq.${legal.slice(0, 200)}_${hash("sha256", queue).slice(0, 16)}`;
+}
 
 type PartitionState = TopicDescription__Output["partitions"][number];
 
@@ -176,7 +184,7 @@ export class Admin {
   async createQueue(name: string, topics: string | readonly string[], settings: Settings = {}): Promise<boolean> {
     const names = [topics].flat();
     if (names.length === 0) throw new TypeError("a queue needs at least one topic");
-    const defaultSettings = { ...QUEUE_DEFAULTS, [DEAD_LETTER_TOPIC]: `dlq.${name.replace(/[^a-zA-Z0-9._-]/gu, "_")}` };
+    const defaultSettings = { ...QUEUE_DEFAULTS, [DEAD_LETTER_TOPIC]: deadLetterTopic(name) };
     const isNew = await this.#retried((link) =>
       createQueue(link, name, { topics: names, settings: asText(settings), defaultSettings }),
     );

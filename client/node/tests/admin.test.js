@@ -1,6 +1,6 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
-const { Admin } = require("../dist/admin");
+const { Admin, deadLetterTopic } = require("../dist/admin");
 const { LograftError } = require("../dist/errors");
 
 const topicId = Buffer.from("id");
@@ -33,4 +33,17 @@ test("neither a transaction's marker nor an open transaction is lag", async () =
 
 test("the lag counts from the committed offset if the leader does not name the next record", async () => {
   assert.equal(await lag({ highWatermark: 11 }), 1);
+});
+
+test("a dead-letter topic has a hash only if it cannot have the queue's name, as in the Java SDK", () => {
+  assert.equal(deadLetterTopic("billing.mail_1-a"), "dlq.billing.mail_1-a");
+  assert.equal(deadLetterTopic("größe 📦"), "dlq.gr__e___6438bee69fead29c");
+});
+
+test("no two queues get the same dead-letter topic", () => {
+  const long = [245, 246, 247].map((count) => "x".repeat(count));
+  const queues = ["a b", "a/b", "a_b", deadLetterTopic("a b").slice("dlq.".length), ...long];
+  const topics = new Set(queues.map(deadLetterTopic));
+  assert.equal(topics.size, queues.length);
+  for (const topic of topics) assert.match(topic, /^dlq[.][a-zA-Z0-9._-]{1,245}$/);
 });

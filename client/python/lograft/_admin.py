@@ -2,6 +2,7 @@
 
 import collections
 import contextlib
+import hashlib
 import re
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -39,6 +40,14 @@ _QUEUE_DEFAULTS = {
     "share.retry.backoff.ms": "1000",
     "share.retry.backoff.max.ms": "300000",
 }
+
+
+def dead_letter_topic(queue: str) -> str:
+    """Ends with a hash if a topic cannot have the queue's name, so that no two queues share it. The Java SDK derives the same."""
+    if re.fullmatch(r"[a-zA-Z0-9._-]{0,245}", queue) and not re.fullmatch(r".*_[0-9a-f]{16}", queue):
+        return f"dlq.{queue}"
+    legal = re.sub(r"[^a-zA-Z0-9._-]", "_", queue)
+    return f"dlq.{legal[:200]}_{hashlib.sha256(queue.encode()).hexdigest()[:16]}"
 
 
 class Admin:
@@ -127,7 +136,7 @@ class Admin:
             queue=name,
             topics=topics,
             settings=_as_text(settings),
-            default_settings=_QUEUE_DEFAULTS | {_DEAD_LETTER_TOPIC: "dlq." + re.sub(r"[^a-zA-Z0-9._-]", "_", name)},
+            default_settings=_QUEUE_DEFAULTS | {_DEAD_LETTER_TOPIC: dead_letter_topic(name)},
         )
         is_new = self._retried(lambda link: _create_queue(link, request))
         self._retried(lambda link: _start_queue(link, name, topics, is_new))

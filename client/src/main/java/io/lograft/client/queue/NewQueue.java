@@ -1,5 +1,6 @@
 package io.lograft.client.queue;
 
+import io.lograft.model.DeadLetterTopicNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 /**
  * The definition of a queue, for {@link Queues#create}. By default it starts at the earliest record, reads only
  * committed transactions, and honours delivery delays. It tries a record 10 times, with a backoff from 1 second to 5
- * minutes, and then writes it to {@code dlq.NAME}.
+ * minutes, and then writes it to {@code dlq.NAME}. If a topic cannot have that name, it ends with a hash.
  *
  * <pre>{@code
  * cluster.queues().create(NewQueue.of("billing", "orders").withKeyOrder().withAttempts(5));
@@ -71,16 +72,11 @@ public record NewQueue(String name, List<String> topics, Map<String, String> set
                 QueueKeys.ATTEMPTS, "10",
                 QueueKeys.BACKOFF, "1000",
                 QueueKeys.BACKOFF_MAX, "300000",
-                QueueKeys.DEAD_LETTER_TOPIC, defaultDeadLetterTopic());
-    }
-
-    /** A queue's name may have characters that a topic's may not. */
-    private String defaultDeadLetterTopic() {
-        return "dlq." + name.replaceAll("[^a-zA-Z0-9._-]", "_");
+                QueueKeys.DEAD_LETTER_TOPIC, DeadLetterTopicNames.of(name));
     }
 
     /** Returns the name of the dead-letter topic; empty if dead records are only counted. */
     public String deadLetterTopic() {
-        return settings.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, defaultDeadLetterTopic());
+        return settings.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, DeadLetterTopicNames.of(name));
     }
 }

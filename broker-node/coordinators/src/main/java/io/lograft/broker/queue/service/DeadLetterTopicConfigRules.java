@@ -31,11 +31,6 @@ public final class DeadLetterTopicConfigRules {
 
     private DeadLetterTopicConfigRules() {}
 
-    /** The name of the topic that belongs to this queue alone. A queue's name may have characters that a topic's may not. */
-    public static String dedicatedTopic(String queue) {
-        return "dlq." + queue.replaceAll("[^a-zA-Z0-9._-]", "_");
-    }
-
     /** The refusal of a queue that would read its dead-letter topic. */
     public static String loopError(String topic) {
         return "a queue cannot read its own dead-letter topic '" + topic + "'";

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.model.DeadLetterTopicNames;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.List;
@@ -90,7 +91,7 @@ public record DeadLetterTopicProvisioner(
     private CompletableFuture<MetadataCommandReply> alignSettings(
             String queue, TopicImage topic, Collection<String> sources) {
         ClusterImage now = image.get();
-        Map<String, String> changes = topic.name().equals(DeadLetterTopicConfigRules.dedicatedTopic(queue))
+        Map<String, String> changes = DeadLetterTopicNames.isDerived(topic.name(), queue)
                 ? DeadLetterTopicConfigRules.changes(
                         EffectiveSettingResolver.values(settings.topicLayers(now, topic)), settingsOf(now, sources))
                 : Map.of();
