@@ -1,9 +1,9 @@
 package io.lograft.cli;
 
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.profile.ConnectionProfile;
 import io.lograft.cli.profile.ConnectionProfiles;
 import io.lograft.client.Credentials;
+import io.lograft.model.ShellCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -103,22 +103,29 @@ public record CliConnectionResolver(
         return bootstrapOption.or(() -> bootstrapVariable(environment)).isPresent();
     }
 
-    /** Returns the options that point another command at the same cluster, each preceded by a space. */
+    /** Returns the options that point another command at the same cluster with the same credentials, each preceded by a space. */
     String options() {
+        return clusterOptions()
+                + securityOption
+                        .map(directory -> " --security " + ShellCommand.word(directory))
+                        .orElse("");
+    }
+
+    private String clusterOptions() {
         String profile = profileOption
-                .map(name -> " --profile " + TerminalEscaper.shellWord(name))
+                .map(name -> " --profile " + ShellCommand.word(name))
                 .orElse("");
         if (profileOption.isEmpty() && profileVariable(environment).isPresent()) {
             return bootstrapOption
-                    .map(address -> " --bootstrap " + TerminalEscaper.shellWord(address))
-                    .orElseGet(() -> " --profile "
-                            + TerminalEscaper.shellWord(profileName().orElseThrow()));
+                    .map(address -> " --bootstrap " + ShellCommand.word(address))
+                    .orElseGet(() ->
+                            " --profile " + ShellCommand.word(profileName().orElseThrow()));
         }
         CliConnectionResolver withoutAddress =
                 new CliConnectionResolver(Optional.empty(), securityOption, profileOption, environment, profiles);
         return withoutAddress.bootstrap().equals(bootstrap())
                 ? profile
-                : profile + " --bootstrap " + TerminalEscaper.shellWord(bootstrap());
+                : profile + " --bootstrap " + ShellCommand.word(bootstrap());
     }
 
     /** Returns whether this local address is a bootstrap broker of commands that name no cluster. */

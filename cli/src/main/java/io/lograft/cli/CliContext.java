@@ -5,6 +5,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.LograftOptions;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -80,11 +82,14 @@ public record CliContext(
         return Lograft.connect(options(bootstrap()), credentials());
     }
 
-    /**
-     * Adds the options that select this cluster, if any are needed, to a command line that begins with {@code lograft}.
-     */
+    /** Returns the command with the options that select this cluster and these credentials, if any are needed. */
+    public String againstThisCluster(ShellCommand command) {
+        return againstThisCluster(command.toString());
+    }
+
+    /** Adds the options that select this cluster and these credentials to a command that a broker has advised. */
     public String againstThisCluster(String command) {
-        return "lograft" + connection.options() + command.substring("lograft".length());
+        return command.replaceFirst("^lograft", Matcher.quoteReplacement("lograft" + connection.options()));
     }
 
     /** Returns the credentials, normally from {@code --security} or the profile. Every way to connect calls this. */

@@ -63,7 +63,7 @@ final class KafkaOptionAliases {
             }
         }
         translated.addAll(second);
-        translated.addAll(List.of(args).subList(end, args.length));
+        translated.addAll(PartitionArgumentExpander.afterDashes(List.of(args).subList(end, args.length), command));
         return translated.toArray(String[]::new);
     }
 

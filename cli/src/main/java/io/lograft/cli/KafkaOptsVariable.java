@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.model.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +50,8 @@ public final class KafkaOptsVariable {
     public static List<String> notesOfBroker(Map<String, String> environment) {
         List<String> notes = new ArrayList<>(notesOfCommand(environment));
         Optional.ofNullable(properties(environment.getOrDefault(VARIABLE, "")).get(JAAS_FILE))
-                .ifPresent(file -> notes.add(
-                        "the JAAS file of KAFKA_OPTS is not read; for its users, run \"lograft security user import "
-                                + file + "\""));
+                .ifPresent(file -> notes.add("the JAAS file of KAFKA_OPTS is not read; for its users, run \""
+                        + ShellCommand.lograft("security user import").argument(file) + "\""));
         return notes;
     }
 

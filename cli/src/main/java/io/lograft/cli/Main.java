@@ -274,6 +274,9 @@ public final class Main implements Callable<Integer> {
         commandLine.setExpandAtFiles(credentials.isEmpty());
         // "table" is a noun, and also a value of --output.
         commandLine.setAllowSubcommandsAsOptionParameters(true);
+        // In --topic=-h, the value is no option, but picocli refuses it as if the two were separate words.
+        commandLine.setAllowOptionsAsOptionParameters(
+                Stream.of(args).anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, Main::acks);
         return commandLine;
@@ -300,15 +303,14 @@ public final class Main implements Callable<Integer> {
      */
     private static String[] words(String[] args, CommandLine commandLine) {
         String[] words = KafkaOptionAliases.translate(rewriteHelp(args), commandLine.getCommandSpec());
-        boolean isForProgram = false;
+        boolean isLiteral = false;
         for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
-            // The words of a worker's command, such as curl's "@body.json", are that program's own.
-            isForProgram |=
-                    words[i].equals("--") && List.of(words).subList(0, i).contains("work");
+            // After "--" come names, or the words of a worker's command, such as curl's "@body.json".
+            isLiteral |= words[i].equals("--");
             if (words[i].startsWith("@")) {
                 File file = new File(words[i].replaceFirst("^@+", ""));
                 boolean isText = i > 0 && words[i - 1].matches("--[a-z-]*(separator|delimiter|marker|format)");
-                words[i] = isForProgram || isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
+                words[i] = isLiteral || isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
             }
         }
         return words;

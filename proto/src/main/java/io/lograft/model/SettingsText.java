@@ -46,16 +46,21 @@ public final class SettingsText {
      * Decodes another program's file. If it is not Unicode, it is read as ISO 8859-1, as Kafka reads its properties.
      */
     public static String lenient(byte[] bytes) {
+        return withoutInvisible(verbatim(bytes));
+    }
+
+    /** Decodes bytes like {@link #lenient}, but keeps invisible characters, which may belong to a name. */
+    public static String verbatim(byte[] bytes) {
         try {
-            return withoutInvisible(TextEncoding.decode(bytes));
+            return TextEncoding.decode(bytes);
         } catch (CharacterCodingException notUnicode) {
             // Read like this, the byte order mark of a file with mixed encodings is three letters.
-            return withoutInvisible(new String(bytes, StandardCharsets.ISO_8859_1).replace("\u00ef\u00bb\u00bf", ""));
+            return new String(bytes, StandardCharsets.ISO_8859_1).replace("\u00ef\u00bb\u00bf", "");
         }
     }
 
     /** Text from web pages has no-break spaces, and files that were joined keep their byte order marks. */
-    private static String withoutInvisible(String text) {
+    public static String withoutInvisible(String text) {
         return text.replace('\u00a0', ' ').replace("\ufeff", "");
     }
 

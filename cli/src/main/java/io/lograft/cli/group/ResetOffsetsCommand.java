@@ -2,7 +2,6 @@ package io.lograft.cli.group;
 
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
 import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -20,6 +19,7 @@ import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingUnit;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -325,12 +325,17 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         moves.stream()
                 .filter(move -> move.before().isPresent() && move.before().getAsLong() != move.after())
                 .forEach(move -> before.put(move.topicPartition(), move.before().getAsLong()));
-        String command = context.againstThisCluster("lograft group ");
+
         if (!before.isEmpty()) {
-            return Optional.of(command + "reset-offsets " + TerminalEscaper.shellWord(id) + " --to-offsets "
-                    + PartitionOffsetsTextCodec.write(before) + " --execute");
+            return Optional.of(context.againstThisCluster(ShellCommand.lograft("group reset-offsets")
+                    .argument(id)
+                    .option("--to-offsets", PartitionOffsetsTextCodec.write(before))
+                    .flag("--execute")));
         }
-        return isNewGroup ? Optional.of(command + "delete " + TerminalEscaper.shellWord(id)) : Optional.empty();
+        return isNewGroup
+                ? Optional.of(context.againstThisCluster(
+                        ShellCommand.lograft("group delete").argument(id)))
+                : Optional.empty();
     }
 
     private GroupJson.Reset json(String id, Plan plan, boolean isChanged, Optional<String> undo) {

@@ -143,9 +143,11 @@ final class ConsumerGroupsTool {
     private static TranslatedKafkaCommand resetFromFile(
             KafkaToolCommandLine line, List<String> groups, KafkaToolLookups lookups) {
         String file = line.required("from-file");
-        List<OffsetResetCsv.Row> rows = OffsetResetCsv.read(file, lookups.read(file), line.all("group")).stream()
-                .filter(row -> !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
-                .toList();
+        List<OffsetResetCsv.Row> rows =
+                OffsetResetCsv.read(file, lookups.readVerbatim(file), line.all("group")).stream()
+                        .filter(row ->
+                                !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
+                        .toList();
         Function<String, String> offsets = group -> rows.stream()
                 .filter(row -> row.group().equals(group))
                 .map(row -> row.topic() + ":" + row.partition() + "=" + row.offset())
@@ -183,13 +185,19 @@ final class ConsumerGroupsTool {
 
     private static Step move(KafkaToolCommandLine line, KafkaToolCommandLine.Command command) {
         boolean isWithGroup = line.all("group").size() != 1;
-        Function<CliCommandResult, String> shape = line.has("export")
-                ? result -> ConsumerGroupsToolFormatter.exported(result, isWithGroup)
-                : ConsumerGroupsToolFormatter::moved;
+        command.with(line.has("execute") ? "--execute" : "--dry-run");
+        if (line.has("export")) {
+            return step(
+                    command,
+                    new Output.Formatted(
+                            result -> ConsumerGroupsToolFormatter.exported(result, isWithGroup),
+                            result -> "",
+                            OffsetResetCsv::print));
+        }
         return step(
-                command.with(line.has("execute") ? "--execute" : "--dry-run"),
-                shape,
-                result -> line.has("execute") || line.has("dry-run") || line.has("export")
+                command,
+                ConsumerGroupsToolFormatter::moved,
+                result -> line.has("execute") || line.has("dry-run")
                         ? ""
                         : "note: nothing was changed; --execute does that\n");
     }

@@ -149,7 +149,7 @@ final class ConsumerGroupsToolFormatter {
     /** Lines that {@code --from-file} takes. */
     static String exported(CliCommandResult result, boolean isWithGroup) {
         GroupJson.Reset reset = result.as(GroupJson.Reset.class);
-        String group = isWithGroup ? OffsetResetCsv.quoted(escapeLine(reset.group())) + "," : "";
+        String group = isWithGroup ? OffsetResetCsv.quoted(reset.group()) + "," : "";
         return reset.partitions().stream()
                 .map(move -> group + move.partition().topic() + ","
                         + move.partition().partition() + "," + move.after() + "\n")

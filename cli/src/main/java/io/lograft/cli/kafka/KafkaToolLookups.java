@@ -1,5 +1,6 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.model.SettingsText;
 import java.util.List;
 
 /**
@@ -14,5 +15,10 @@ interface KafkaToolLookups {
     List<String> groups(KafkaToolCommandLine line);
 
     /** The text of a file. */
-    String read(String file);
+    String readVerbatim(String file);
+
+    /** Returns the text of a file without the invisible characters that editors and web pages add. */
+    default String read(String file) {
+        return SettingsText.withoutInvisible(readVerbatim(file));
+    }
 }

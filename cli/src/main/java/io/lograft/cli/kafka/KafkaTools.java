@@ -242,7 +242,7 @@ public final class KafkaTools {
         Optional<CliCommandResult> result = results.stream()
                 .filter(printed -> printed.document().isPresent())
                 .findFirst();
-        result.map(shape.stdout()).ifPresent(out::print);
+        result.map(shape.stdout()).ifPresent(text -> shape.printer().accept(out, text));
         result.map(shape.stderr()).ifPresent(err::print);
         if (status == DONE || step.isHarmless().flatMap(result::filter).isPresent()) {
             return DONE;
@@ -288,13 +288,13 @@ public final class KafkaTools {
         }
 
         @Override
-        public String read(String file) {
+        public String readVerbatim(String file) {
             try (InputStream in = Files.newInputStream(Path.of(file))) {
                 byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
                 if (bytes.length > FILE_BYTES_MAX) {
                     throw new KafkaToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
                 }
-                return SettingsText.lenient(bytes);
+                return SettingsText.verbatim(bytes);
             } catch (NoSuchFileException e) {
                 throw new KafkaToolUsageException("there is no file " + file);
             } catch (IOException e) {

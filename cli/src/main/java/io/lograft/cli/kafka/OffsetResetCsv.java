@@ -1,5 +1,8 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.cli.Terminal;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -7,28 +10,39 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the CSV that {@code kafka-consumer-groups.sh --export} prints, and {@code --from-file} takes. Pure. */
+/**
+ * Reads and writes the CSV that {@code kafka-consumer-groups.sh --export} prints, and {@code --from-file} takes. As in
+ * Kafka, a quoted group id has its characters as they are, line breaks too.
+ */
 final class OffsetResetCsv {
+    /** Text from web pages has no-break spaces, and files that were joined keep their byte order marks. */
+    private static final String BLANKS = " \\t\\u00a0\\ufeff";
+
+    private static final Pattern EMPTY_LINES = Pattern.compile("[" + BLANKS + "\\r\\n]*+");
+
     /** The group stands first in a file for several groups; it may be quoted and hold commas. */
-    private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]|\"\")*+\"|[^,\"]*),)?" + cell("[A-Za-z0-9._-]+")
-            + "," + cell("[0-9]{1,9}") + "," + cell("[0-9]{1,18}"));
+    private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]++|\"\")*+\"|[^,\"\\r\\n]*+),)?"
+            + cell("[A-Za-z0-9._-]+") + "," + cell("[0-9]{1,9}") + "," + cell("[0-9]{1,18}") + "(?:[\\r\\n]|\\z)");
 
     record Row(String group, String topic, int partition, long offset) {}
 
     private OffsetResetCsv() {}
 
     private static String cell(String content) {
-        return " *\"?(" + content + ")\"? *";
+        return "[" + BLANKS + "]*+\"?(" + content + ")\"?[" + BLANKS + "]*+";
     }
 
     /** Parses the rows. A row without a group applies to each group on the command line. */
     static List<Row> read(String file, String text, List<String> groups) {
         Set<Row> rows = new LinkedHashSet<>();
         Set<Row> places = new HashSet<>();
-        for (String line :
-                text.lines().map(String::strip).filter(each -> !each.isEmpty()).toList()) {
-            Matcher cells = LINE.matcher(line);
-            if (!cells.matches()) {
+        Matcher cells = LINE.matcher(text);
+        for (int at = nextLine(text, 0); at < text.length(); at = nextLine(text, cells.end())) {
+            boolean isRow = cells.region(at, text.length()).lookingAt();
+            String line = isRow
+                    ? cells.group().strip()
+                    : text.substring(at).lines().findFirst().orElseThrow().strip();
+            if (!isRow) {
                 throw new KafkaToolUsageException(
                         file + " has a line '" + line + "', which is neither like orders,0,4 nor billing,orders,0,4");
             }
@@ -45,15 +59,34 @@ final class OffsetResetCsv {
                 }
             }
         }
+        if (rows.isEmpty() && groups.isEmpty()) {
+            throw new KafkaToolUsageException(file + " has no offsets");
+        }
         return List.copyOf(rows);
     }
 
+    private static int nextLine(String text, int from) {
+        Matcher empty = EMPTY_LINES.matcher(text).region(from, text.length());
+        return empty.lookingAt() ? empty.end() : from;
+    }
+
     private static String unquoted(String cell) {
-        return cell.startsWith("\"") ? cell.substring(1, cell.length() - 1).replace("\"\"", "\"") : cell.strip();
+        return cell.startsWith("\"")
+                ? cell.substring(1, cell.length() - 1).replace("\"\"", "\"")
+                : cell.replace('\u00a0', ' ').strip();
     }
 
     /** Quotes a group id for CSV, if needed. */
     static String quoted(String group) {
         return group.matches("[A-Za-z0-9._-]+") ? group : '"' + group.replace("\"", "\"\"") + '"';
+    }
+
+    /** Prints exported lines. Only a terminal gets control characters escaped, because they could control it. */
+    static void print(PrintStream out, String lines) {
+        if (Terminal.isStdoutTerminal()) {
+            out.print(lines);
+        } else {
+            out.writeBytes(lines.getBytes(StandardCharsets.UTF_8));
+        }
     }
 }

@@ -176,11 +176,12 @@ final class ShareGroupTool {
             if (line.has("execute") && !offsets.isEmpty()) {
                 await(clients.admin().alterShareGroupOffsets(group, offsets).all());
             }
-            out.print(
-                    line.has("export")
-                            ? ShareGroupsToolFormatter.exported(
-                                    line.all("group").size() == 1 ? "" : OffsetResetCsv.quoted(group) + ",", offsets)
-                            : ShareGroupsToolFormatter.moved(group, offsets));
+            if (line.has("export")) {
+                String prefix = line.all("group").size() == 1 ? "" : OffsetResetCsv.quoted(group) + ",";
+                OffsetResetCsv.print(out, ShareGroupsToolFormatter.exported(prefix, offsets));
+            } else {
+                out.print(ShareGroupsToolFormatter.moved(group, offsets));
+            }
         };
     }
 }

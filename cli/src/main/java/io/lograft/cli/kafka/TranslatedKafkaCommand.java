@@ -4,6 +4,7 @@ import io.lograft.cli.CliCommandResult;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -51,8 +52,12 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
          *
          * @param stdout returns the text for standard output
          * @param stderr returns the text for standard error
+         * @param printer writes the text for standard output
          */
-        record Formatted(Function<CliCommandResult, String> stdout, Function<CliCommandResult, String> stderr)
+        record Formatted(
+                Function<CliCommandResult, String> stdout,
+                Function<CliCommandResult, String> stderr,
+                BiConsumer<PrintStream, String> printer)
                 implements Output {}
 
         /** A fixed text, if the command succeeds. */
@@ -88,6 +93,6 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
             KafkaToolCommandLine.Command command,
             Function<CliCommandResult, String> stdout,
             Function<CliCommandResult, String> stderr) {
-        return step(command, new Output.Formatted(stdout, stderr));
+        return step(command, new Output.Formatted(stdout, stderr, PrintStream::print));
     }
 }

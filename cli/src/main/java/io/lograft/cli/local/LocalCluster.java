@@ -12,6 +12,7 @@ import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.Credentials;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,8 +119,8 @@ public final class LocalCluster {
         LocalCluster cluster = find(directory)
                 .orElseThrow(() -> new CliFailure(
                         "UNKNOWN_CLUSTER",
-                        directory + " holds no local cluster; \"lograft local start --dir " + directory
-                                + "\" creates one"));
+                        directory + " holds no local cluster; \""
+                                + ShellCommand.lograft("local start").option("--dir", directory) + "\" creates one"));
         cluster.checkIs(0, port);
         return cluster;
     }

@@ -10,6 +10,7 @@ import io.lograft.cli.local.LocalCluster.BrokerStatus;
 import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,7 +179,8 @@ public final class LocalClusterCommand implements Callable<Integer> {
                     }
                     cluster.security().ifPresent(files -> {
                         out.println("Settings of Kafka clients: " + files.resolve(CredentialFiles.KAFKA_SETTINGS));
-                        out.println("For the next commands: export " + Credentials.VARIABLE + "=" + files);
+                        out.println("For the next commands: export " + Credentials.VARIABLE + "="
+                                + ShellCommand.word(files.toString()));
                         out.println("Then: lograft security user add alice");
                     });
                 }));

@@ -9,6 +9,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.WaitNotice;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -153,7 +154,9 @@ final class LogRepairCommand implements Callable<Integer> {
                 + log.damagedRanges().stream()
                         .map(range -> "\n  still damaged: offsets " + range.firstOffset() + " to " + range.lastOffset())
                         .collect(Collectors.joining())
-                + "\n  if it has no leader once the broker runs: lograft topic elect-leader " + log.topic()
-                + ":" + log.partition() + " --unclean";
+                + "\n  if it has no leader once the broker runs: "
+                + ShellCommand.lograft("topic elect-leader")
+                        .argument(log.topic() + ":" + log.partition())
+                        .flag("--unclean");
     }
 }

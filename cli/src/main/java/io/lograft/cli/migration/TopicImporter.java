@@ -9,6 +9,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
@@ -216,7 +217,7 @@ final class TopicImporter {
         // A deletion of the same topic would lose its other partitions, which the files do not have.
         String remedy = isSameTopic
                 ? "To import it as another topic, rename its folders and its lines in log-start-offset-checkpoint"
-                : "Delete it here (lograft topic delete " + source.name() + ")";
+                : "Delete it here (" + ShellCommand.lograft("topic delete").argument(source.name()) + ")";
         return new LograftException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
                 "topic " + source.name() + " " + why + "; nothing was written. " + remedy

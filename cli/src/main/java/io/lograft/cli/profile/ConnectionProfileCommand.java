@@ -7,6 +7,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Credentials;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,7 +90,8 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
             store.change(profiles -> profiles.with(profile));
             return CliCommandResult.of(
                     json(profile, false),
-                    "created profile " + name + "; pass --profile " + name + ", or run: lograft profile use " + name);
+                    "created profile " + name + "; pass --profile " + name + ", or run: "
+                            + ShellCommand.lograft("profile use").argument(name));
         }
     }
 

@@ -7,6 +7,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.LineReader;
 import io.lograft.cli.local.LocalCluster;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -99,10 +100,14 @@ public final class QuickstartCommand implements Callable<Integer> {
                 cluster.kafkaBootstrap()
                         .ifPresent(kafka -> out.println("For Kafka clients: bootstrap.servers=" + kafka));
                 out.println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
-                out.println("  bin/lograft " + address + "topic describe " + outcome.topic());
-                out.println("  bin/lograft " + address + "consume " + outcome.topic()
-                        + " --from-beginning --max-messages 5");
-                out.println("  bin/lograft local stop --dir " + directory);
+                out.println("  bin/"
+                        + ShellCommand.lograft(address + "topic describe").argument(outcome.topic()));
+                out.println("  bin/"
+                        + ShellCommand.lograft(address + "consume")
+                                .argument(outcome.topic())
+                                .flag("--from-beginning")
+                                .option("--max-messages", 5));
+                out.println("  bin/" + ShellCommand.lograft("local stop").option("--dir", directory));
             }
         }));
     }

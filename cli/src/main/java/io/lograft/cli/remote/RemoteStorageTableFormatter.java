@@ -4,6 +4,7 @@ import io.lograft.broker.report.RemoteStorageFindings;
 import io.lograft.cli.TextTable;
 import io.lograft.client.StorageStatus;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -132,10 +133,9 @@ record RemoteStorageTableFormatter(StorageStatus status, Instant now) {
         if (topic.restorableUntil().isEmpty()) {
             return Stream.of(logs + " until its deletion is complete");
         }
-        String arguments = topic.name() + " --id " + topic.id();
-        String restore =
-                logs + " until its last records are uploaded; you can restore it at once with: lograft topic restore "
-                        + arguments;
+
+        String restore = logs + " until its last records are uploaded; you can restore it at once with: "
+                + ShellCommand.lograft("topic restore").argument(topic.name()).option("--id", topic.id());
         if (Duration.between(topic.deleted(), now).compareTo(LAST_UPLOAD_OVERDUE) < 0) {
             return Stream.of(restore);
         }
@@ -143,7 +143,10 @@ record RemoteStorageTableFormatter(StorageStatus status, Instant now) {
                 restore,
                 "topic " + topic.name() + " was deleted " + ago(topic.deleted())
                         + ", so check the store and these brokers; if you need their disks sooner, this deletes all its"
-                        + " records for good: lograft topic purge " + arguments);
+                        + " records for good: "
+                        + ShellCommand.lograft("topic purge")
+                                .argument(topic.name())
+                                .option("--id", topic.id()));
     }
 
     private static Object ofLeader(StorageStatus.Partition partition, Function<StorageStatus.Leader, Object> cell) {

@@ -10,13 +10,14 @@ import io.lograft.client.RestoreAdmin.CopiedRecords;
 import io.lograft.client.RestoreAdmin.RestoredTopicReport;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The last step of {@code topic restore}, which copies the records of the topic that had taken the name. */
 record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicReport report, Optional<KeyHash> hash) {
-    private static final String COPY_OPTION = " --replaced-records copy";
+
     private static final String COMPACTED = "in a compacted topic they could replace newer values";
     private static final String LONG_AGO =
             "the restore was more than a day ago, and records that were copied before may be copied again";
@@ -34,33 +35,33 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
             return runByDefault();
         }
         if (chosen.get() == Choice.LEAVE) {
-            return left("its records are not copied", command(""));
+            return left("its records are not copied", restore());
         }
         if (report.isReplacedLongAgo()) {
             context.err().println("warning: " + LONG_AGO);
         }
-        return copy(command(COPY_OPTION));
+        return copy(restoreWithCopy());
     }
 
-    /** A command with {@link #COPY_OPTION} skips these checks, so it is only advised together with the risk. */
+    /** A command with {@code --replaced-records copy} skips these checks, so it is only advised together with the risk. */
     private Outcome runByDefault() {
         if (report.isReplacedLongAgo()) {
-            return left("its records are not copied now, because " + LONG_AGO, command(COPY_OPTION));
+            return left("its records are not copied now, because " + LONG_AGO, restoreWithCopy());
         }
         try {
             if (isCompacted()) {
-                return left("its records are not copied, because " + COMPACTED, command(COPY_OPTION));
+                return left("its records are not copied, because " + COMPACTED, restoreWithCopy());
             }
         } catch (LograftException failure) {
             return failed(
                     failure,
                     "the settings of " + name() + " cannot be read, so the records are not copied: " + COMPACTED,
-                    "if it is not compacted, run: " + command(COPY_OPTION));
+                    "if it is not compacted, run: " + context.againstThisCluster(restoreWithCopy()));
         }
-        return copy(command(""));
+        return copy(restore());
     }
 
-    private Outcome copy(String commandToContinue) {
+    private Outcome copy(ShellCommand commandToContinue) {
         context.err().println("copying the records of " + replaced() + " (if interrupted, repeat this command)");
         try {
             RestoreAdmin restores = cluster.admin().restores();
@@ -69,8 +70,11 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                             ? restores.copyReplacedRecords(report, hash.get())
                             : restores.copyReplacedRecords(report));
         } catch (LograftException failure) {
-            String option = failure.code() == ErrorCode.INVALID_CONFIG ? " --key-hash murmur2|crc32|fnv1a" : "";
-            return failed(failure, "to continue copying its records, run within a day: " + commandToContinue + option);
+            String advice = failure.code() == ErrorCode.INVALID_CONFIG
+                    ? " with murmur2, crc32 or fnv1a for HASH: "
+                            + context.againstThisCluster(commandToContinue.option("--key-hash", "HASH"))
+                    : ": " + context.againstThisCluster(commandToContinue);
+            return failed(failure, "to continue copying its records, run within a day" + advice);
         }
     }
 
@@ -89,8 +93,11 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                         && setting.value().contains("compact"));
     }
 
-    private Outcome left(String note, String command) {
-        return new Outcome(Optional.empty(), List.of(note, "to copy them, run: " + command), Optional.empty());
+    private Outcome left(String note, ShellCommand command) {
+        return new Outcome(
+                Optional.empty(),
+                List.of(note, "to copy them, run: " + context.againstThisCluster(command)),
+                Optional.empty());
     }
 
     private Outcome copied(CopiedRecords counts) {
@@ -105,7 +112,9 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
                                     + replaced() + " because of their size, key, schema or timestamp; "
                                     + "a repeated command does not try them again: " + firstRefused(counts))));
         }
-        String deletion = "to delete it, run: " + context.againstThisCluster("lograft topic delete " + replaced());
+        String deletion = "to delete it, run: "
+                + context.againstThisCluster(
+                        ShellCommand.lograft("topic delete").argument(replaced()));
         return new Outcome(
                 Optional.of(counts),
                 List.of(counts.copiedCount() == 0 ? "it is empty" : copied, deletion),
@@ -120,9 +129,14 @@ record ReplacedTopicStep(CliContext context, Lograft cluster, RestoredTopicRepor
         return counts.refusedCount() > counts.firstRefused().size() ? named + ", and more" : named;
     }
 
-    private String command(String options) {
-        return context.againstThisCluster(
-                "lograft topic restore " + name() + " --id " + report.topic().id() + options);
+    private ShellCommand restoreWithCopy() {
+        return restore().option("--replaced-records", "copy");
+    }
+
+    private ShellCommand restore() {
+        return ShellCommand.lograft("topic restore")
+                .argument(name())
+                .option("--id", report.topic().id());
     }
 
     private String name() {

@@ -17,6 +17,7 @@ import io.lograft.client.RestoreAdmin.BackupContents;
 import io.lograft.client.RestoreAdmin.RestoredCluster;
 import io.lograft.client.RestoreAdmin.RestoredTopic;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,8 +172,10 @@ public final class RestoreCommands {
                 replaced.ifPresent(outcome -> outcome.notes().forEach(note -> out.println("note: " + note)));
                 if (!topic.name().equals(name)) {
                     out.println(
-                            "note: groups and queues find the old records only under the new name; for a queue, run:"
-                                    + " lograft queue alter QUEUE --add-topic " + topic.name());
+                            "note: groups and queues find the old records only under the new name; for a queue, run: "
+                                    + ShellCommand.lograft("queue alter")
+                                            .argument("QUEUE")
+                                            .option("--add-topic", topic.name()));
                 }
                 if (!report.isComplete()) {
                     out.println("note: " + SKIPPED_OFFSETS);

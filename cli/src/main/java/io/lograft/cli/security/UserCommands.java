@@ -8,6 +8,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.client.tls.SecretFile;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,12 @@ final class UserCommands extends ParentOnlyCommand {
             if (user.contains(":") && !certifies) {
                 throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
             }
-            String next = "To add ACLs: lograft security grant " + user + " read topic:NAME --group NAME";
+            String next = "To add ACLs: "
+                    + ShellCommand.lograft("security grant")
+                            .argument(user)
+                            .argument("read")
+                            .argument("topic:NAME")
+                            .option("--group", "NAME");
             CertificateAuthorityDirectory directory = issue.directory(context);
             boolean wasRemoved = directory.isMarkedRemoved(user);
             if (generates || certifies || out != null) {

@@ -18,6 +18,7 @@ import io.lograft.client.TopicListing;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -304,8 +305,8 @@ public final class TopicCommand extends ParentOnlyCommand {
                             context.err()
                                     .println("note: it can be restored for remote.storage.delete.delay.ms,"
                                             + " a day by default; to undo this, run: "
-                                            + context.againstThisCluster(
-                                                    "lograft topic restore " + TerminalEscaper.shellWord(name)));
+                                            + context.againstThisCluster(ShellCommand.lograft("topic restore")
+                                                    .argument(name)));
                         }
                     });
         }

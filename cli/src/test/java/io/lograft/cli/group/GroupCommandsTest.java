@@ -3,6 +3,7 @@ package io.lograft.cli.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
+import io.lograft.cli.PastedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -10,16 +11,22 @@ import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.FakeGroupAdmin;
 import io.lograft.model.TopicPartition;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 @Tag("slow")
@@ -163,6 +170,25 @@ class GroupCommandsTest {
                 .isEqualTo(2);
         assertThat(run("group", "reset-offsets", "billing", "--to-offsets", "0=4"))
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing\r", "a\tb\nc", "-x", "--help", "it's $HOME", "@pom.xml", "\u202egröße\\"})
+    void aPastedUndoCommandNamesTheSameGroup(String group, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        fake.group(group, "consumer", 2);
+        fake.committed(group, ORDERS_0, 4);
+        assertThat(run("group", "reset-offsets", "--to-latest", "--group=" + group))
+                .as(err)
+                .isZero();
+        assertThat(fake.committed(group, ORDERS_0)).isEqualTo(10);
+
+        String undo = err.strip().substring("to undo this: ".length());
+        int status =
+                run(PastedCommand.arguments(directory, List.of(undo)).getFirst().toArray(String[]::new));
+
+        assertThat(status).as(err).isZero();
+        assertThat(fake.committed(group, ORDERS_0)).isEqualTo(4);
     }
 
     /** What date +%s prints, and what people paste. */

@@ -285,6 +285,41 @@ class ToolOutputTest {
     }
 
     @Test
+    void anExportedFileBringsBackTheOffsetsOfEveryGroup() throws IOException {
+        cluster.close();
+        FakeGroupAdmin groups = new FakeGroupAdmin();
+        cluster = groups.cluster(1);
+        cluster.createTopic("orders", 1);
+        TopicPartition partition = new TopicPartition("orders", 0);
+        System.setIn(new ByteArrayInputStream("a\nb\nc\n".getBytes(StandardCharsets.UTF_8)));
+        assertThat(run("kafka-console-producer.sh", "--topic", "orders")).isZero();
+        List<String> names =
+                List.of("billing\r", "billing\\x0d", "a\nb,orders,0,0\n", " \"q\" ", "no\u00a0break", "-x");
+        for (String name : names) {
+            groups.group(name, "consumer", 1);
+            groups.committed(name, partition, 1);
+        }
+        String[] export = {"--reset-offsets", "--all-groups", "--all-topics", "--to-current", "--export"};
+        assertThat(run("kafka-consumer-groups.sh", export)).isZero();
+        Path file = Files.writeString(directory.resolve("saved.csv"), out);
+        names.forEach(name -> groups.committed(name, partition, 3));
+
+        int status = run(
+                "kafka-consumer-groups.sh",
+                "--reset-offsets",
+                "--all-groups",
+                "--from-file",
+                file.toString(),
+                "--execute");
+
+        assertThat(status).as(err).isZero();
+        assertThat(names)
+                .allSatisfy(name ->
+                        assertThat(groups.committed(name, partition)).as(name).isEqualTo(1));
+        assertThat(err.lines()).hasSameSizeAs(names).allMatch(line -> line.startsWith("to undo this: lograft "));
+    }
+
+    @Test
     void replicasAreMovedByKafkasFiles() throws IOException {
         cluster.close();
         FakeReplicas replicas = new FakeReplicas();

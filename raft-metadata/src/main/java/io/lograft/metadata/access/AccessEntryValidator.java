@@ -23,6 +23,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.ShellCommand;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -196,7 +197,10 @@ public final class AccessEntryValidator {
     private static Optional<String> notAUserFault(String user) {
         return faultIf(
                         user.startsWith(Names.GROUP),
-                        "a group can only be the member of a role, as in: lograft security role add ROLE " + user)
+                        "a group can only be the member of a role, as in: "
+                                + ShellCommand.lograft("security role add")
+                                        .argument("ROLE")
+                                        .argument(user))
                 .or(() -> roleFault(user));
     }
 

@@ -36,8 +36,8 @@ public final class MirrorTopicSelector {
         return patterns.stream().anyMatch(pattern -> pattern.matches(name));
     }
 
-    /** Returns the pattern that matches only this topic, as a word of a command line. */
-    public static String optionValueFor(String topic) {
-        return topic.contains(".") ? "'" + topic.replace(".", "\\.") + "'" : topic;
+    /** Returns the pattern that matches only this topic. */
+    public static String patternFor(String topic) {
+        return topic.replace(".", "\\.");
     }
 }

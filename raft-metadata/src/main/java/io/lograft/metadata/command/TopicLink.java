@@ -1,6 +1,7 @@
 package io.lograft.metadata.command;
 
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.Collections;
 import java.util.List;
@@ -120,7 +121,8 @@ public record TopicLink(
     /** Why a client cannot change the topic of this name while it is read-only. */
     public String refusalToWrite(String topicName) {
         return "topic " + topicName + " is read-only, because mirror " + mirror + " copies it from another cluster;"
-                + " to end that, run \"lograft mirror promote " + mirror + "\"";
+                + " to end that, run \""
+                + ShellCommand.lograft("mirror promote").argument(mirror) + "\"";
     }
 
     public TopicLink withState(State other, List<Long> ends) {

@@ -20,6 +20,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +109,8 @@ public final class MirrorCommandHandler {
                     ErrorCode.MIRROR_ALREADY_EXISTS,
                     "mirror " + name + " exists, with the source "
                             + present.get().source().address()
-                            + "; choose another name, or if it has ended, run: lograft mirror delete " + name);
+                            + "; choose another name, or if it has ended, run: "
+                            + ShellCommand.lograft("mirror delete").argument(name));
         }
         if (present.isEmpty() && image.mirrors().all().size() >= MIRRORS_MAX) {
             return refusal(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + MIRRORS_MAX + " mirrors");
@@ -201,7 +203,10 @@ public final class MirrorCommandHandler {
             return MetadataCommandResult.refused(
                     ErrorCode.UNSAFE_CHANGE,
                     "mirror " + mirror.name() + " copies these topics already: " + Amount.some(lost)
-                            + ". Keep them with \"lograft mirror promote " + mirror.name() + " --topic NAME\", or pause"
+                            + ". Keep them with \""
+                            + ShellCommand.lograft("mirror promote")
+                                    .argument(mirror.name())
+                                    .option("--topic", "NAME") + "\", or pause"
                             + " the mirror and delete them first");
         }
         MirrorProgress progress = image.mirrors().progress(mirror.name());

@@ -11,6 +11,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +67,10 @@ public final class MirrorOwnership {
 
     /** Returns the command that frees a name for this cluster. */
     public static String commandToExclude(String mirror, String topic) {
-        return "lograft mirror alter " + mirror + " --exclude=" + MirrorTopicSelector.optionValueFor(topic);
+        return ShellCommand.lograft("mirror alter")
+                .argument(mirror)
+                .option("--exclude=", MirrorTopicSelector.patternFor(topic))
+                .toString();
     }
 
     private static boolean keeps(ClusterImage image, Mirror mirror, String name) {

@@ -18,6 +18,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ReplacedNames;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -114,8 +115,10 @@ public final class RestoreMetadataCommandHandler {
             return MetadataCommandResult.refused(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
                     "another topic has the name " + holder.name() + " now" + blockedReason.get()
-                            + "; restore the deleted one under a free name with: lograft topic restore " + name
-                            + " --as NEW");
+                            + "; restore the deleted one under a free name with: "
+                            + ShellCommand.lograft("topic restore")
+                                    .argument(name)
+                                    .option("--as", "NEW"));
         }
         List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(image, holder, otherName));
         // Producers have gone on counting in the other topic, so the sequences in the restored one are outdated.

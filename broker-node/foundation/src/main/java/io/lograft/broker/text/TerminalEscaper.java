@@ -30,11 +30,6 @@ public final class TerminalEscaper {
         return escaped.toString();
     }
 
-    /** The text as one word of a command line that a person can paste into a shell. */
-    public static String shellWord(String text) {
-        return text.matches("[A-Za-z0-9_./:@%+=,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
-    }
-
     /** Includes Unicode's line separators, and its overrides of the writing direction, which reorder a line. */
     private static boolean isControl(char character) {
         return Character.isISOControl(character)

@@ -9,6 +9,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.model.FutureErrors;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -76,8 +77,10 @@ record ConsoleTopicActions(ConsoleRequest visit) {
         warnings.addAll(RestoreRiskFormatter.lines(report.groupsAtRisk()));
         // A copy can take long and needs memory, so it does not run in the broker.
         report.replacedTopic()
-                .ifPresent(replaced -> warnings.add("to copy its records to " + name + ", run: lograft topic restore "
-                        + name + " --id " + report.topic().id()));
+                .ifPresent(replaced -> warnings.add("to copy its records to " + name + ", run: "
+                        + ShellCommand.lograft("topic restore")
+                                .argument(name)
+                                .option("--id", report.topic().id())));
         return new Restored(warnings);
     }
 

@@ -25,6 +25,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ReplacedNames;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Comparator;
@@ -210,7 +211,11 @@ final class ConsoleTopicPages {
         return image.topic(ReplacedNames.of(restored.name(), restored.id(), restored.incarnation()))
                 .filter(other -> caller.maySee(other.name()))
                 .map(other -> new Replaced(
-                        other.name(), "lograft topic restore " + restored.name() + " --id " + restored.id()));
+                        other.name(),
+                        ShellCommand.lograft("topic restore")
+                                .argument(restored.name())
+                                .option("--id", restored.id())
+                                .toString()));
     }
 
     /** Returns the topic's record count, or empty while a leader does not respond. */

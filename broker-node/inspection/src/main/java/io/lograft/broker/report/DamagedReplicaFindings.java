@@ -5,6 +5,7 @@ import io.lograft.client.Operations.DamagedReplica;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
+import io.lograft.model.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,8 @@ final class DamagedReplicaFindings {
         String lasting = damaged.stream()
                 .filter(DamagedReplica::isUnavailable)
                 .findFirst()
-                .map(one -> ", and no intact copy has been found: see lograft partition explain " + arguments(one))
+                .map(one -> ", and no intact copy has been found: see "
+                        + ShellCommand.lograft("partition explain").argument(one.partition()))
                 .orElse("");
         return ClusterFinding.ofBrokers(
                         Problem.DAMAGED,
@@ -70,19 +72,16 @@ final class DamagedReplicaFindings {
 
     private static Finding atLeader(DamagedReplica one) {
         String what = "is damaged at its leader, " + location(one);
-        String giveUp = "lograft partition give-up-range " + arguments(one) + " --offsets " + one.offset() + "-"
-                + (one.endOffset() - 1);
+        ShellCommand giveUp = ShellCommand.lograft("partition give-up-range")
+                .argument(one.partition())
+                .option("--offsets", one.offset() + "-" + (one.endOffset() - 1));
         return one.isUnavailable()
                 ? new Finding(
                         what + ", and no intact copy has been found, so readers get an error there",
                         START_PEERS + "; otherwise accept the loss: " + giveUp)
                 : new Finding(
                         what + ", so readers and new replicas wait there for the repair",
-                        START_PEERS + "; if the damage stays, see what is lost: " + giveUp + " --dry-run");
-    }
-
-    private static String arguments(DamagedReplica one) {
-        return one.partition().topic() + ":" + one.partition().partition();
+                        START_PEERS + "; if the damage stays, see what is lost: " + giveUp.flag("--dry-run"));
     }
 
     private static String location(DamagedReplica one) {

@@ -5,6 +5,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Problem;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,9 @@ public record ExplainFindingsCollector(Admin admin) {
                 .map(finding -> new Finding(
                         "reads " + partition + ", which "
                                 + explained(finding, ofCluster).what(),
-                        "lograft partition explain " + partition.topic() + ":" + partition.partition(),
+                        ShellCommand.lograft("partition explain")
+                                .argument(partition)
+                                .toString(),
                         List.of(partition)))
                 .toList();
     }

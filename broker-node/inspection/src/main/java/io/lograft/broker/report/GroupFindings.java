@@ -3,6 +3,7 @@ package io.lograft.broker.report;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupDescription.Partition;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +77,8 @@ final class GroupFindings {
             findings.add(new Finding(
                     "is " + now.state() + (isStable(before) ? "" : " for " + passed.toSeconds() + " s and more")
                             + ": its members give up partitions and take others over",
-                    "if this lasts, a member is not responding: lograft group describe " + now.groupId()));
+                    "if this lasts, a member is not responding: "
+                            + ShellCommand.lograft("group describe").argument(now.groupId())));
         }
     }
 
@@ -227,7 +229,7 @@ final class GroupFindings {
             TopicPartition first = silent.get(0);
             findings.add(new Finding(
                     "cannot be checked in " + Amount.some(silent) + ", whose leaders do not answer",
-                    "lograft partition explain " + first.topic() + ":" + first.partition(),
+                    ShellCommand.lograft("partition explain").argument(first).toString(),
                     silent));
         }
     }

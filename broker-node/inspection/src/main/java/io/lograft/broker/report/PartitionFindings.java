@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.Problem;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -83,8 +84,10 @@ final class PartitionFindings {
         List<Integer> restarted = partition.doubtful().stream()
                 .filter(id -> !awaited.contains(id))
                 .toList();
-        String lastResort = "accept a possible loss: lograft topic elect-leader " + topic.name() + ":"
-                + partition.number() + " --unclean";
+        String lastResort = "accept a possible loss: "
+                + ShellCommand.lograft("topic elect-leader")
+                        .argument(topic.name() + ":" + partition.number())
+                        .flag("--unclean");
         Finding finding;
         if (!partition.missingLogs().isEmpty()) {
             finding = missingLog(awaited, lastResort);
@@ -184,7 +187,8 @@ final class PartitionFindings {
         if (broker == null) {
             return new Finding(
                     replica + ", which has never registered or was forgotten",
-                    "give it other replicas: lograft partition reassign plan --topic " + topic.name());
+                    "give it other replicas: "
+                            + ShellCommand.lograft("partition reassign plan").option("--topic", topic.name()));
         }
         if (broker.isFenced()) {
             String why = fencing.stream()

@@ -3,6 +3,7 @@ package io.lograft.broker.report;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +20,12 @@ public final class QueueFindings {
 
     private final QueueDescription queue;
     private final long nowMs;
-    private final String name;
+
     private final List<Finding> findings = new ArrayList<>();
 
     private QueueFindings(QueueDescription queue, long nowMs) {
         this.queue = queue;
         this.nowMs = nowMs;
-        this.name = TerminalEscaper.shellWord(queue.name());
     }
 
     /** Returns the findings: first what blocks records now, and then earlier losses. */
@@ -90,13 +90,17 @@ public final class QueueFindings {
         if (isHeldLong(held)) {
             return "if that worker hangs, stop it, so that its records go to other workers";
         }
+        ShellCommand retry = command("retry");
         return !held.cause().equals("WAITING")
                 ? ""
-                : "fix the cause, then end the pause: lograft queue retry " + name
+                : "fix the cause, then end the pause: "
                         + held.key()
-                                .flatMap(QueueTextFormatter::keyOption)
-                                .map(option -> " " + option)
-                                .orElse("");
+                                .map(key -> QueueTextFormatter.withKey(retry, key))
+                                .orElse(retry);
+    }
+
+    private ShellCommand command(String verb) {
+        return ShellCommand.lograft("queue " + verb).argument(queue.name());
     }
 
     private void workers() {
@@ -108,7 +112,7 @@ public final class QueueFindings {
             if (!hasWorker(topic) && !partitions.isEmpty()) {
                 findings.add(new Finding(
                         "has no worker for " + topic + ", where " + ready + " ready",
-                        "start one, for example: lograft queue work " + name + " -- COMMAND"));
+                        "start one, for example: " + command("work").program("COMMAND")));
             } else if (partitions.stream().anyMatch(QueueFindings::isLate)) {
                 findings.add(new Finding(
                         "is behind in " + topic + ", where " + ready + " ready",
@@ -129,7 +133,7 @@ public final class QueueFindings {
             if (!hasWorker(topic) && !partitions.isEmpty()) {
                 findings.add(new Finding(
                         "has not started on " + Amount.some(partitions) + ", so the records there are not counted",
-                        "start a worker, or run: lograft queue alter " + name + " --add-topic " + topic,
+                        "start a worker, or run: " + command("alter").option("--add-topic", topic),
                         partitions));
             }
         }
@@ -152,10 +156,10 @@ public final class QueueFindings {
             findings.add(new Finding(
                     "has given up on " + Amount.of(dead, "record") + " so far",
                     QueueTextFormatter.deadLetterTopic(queue)
-                            .map(topic -> "read the dead letters in " + topic
-                                    + ", or offer them again: lograft queue redrive " + name)
-                            .orElse("to keep such records from now on: lograft queue alter " + name
-                                    + " --dead-letter TOPIC")));
+                            .map(topic -> "read the dead letters in " + topic + ", or offer them again: "
+                                    + command("redrive"))
+                            .orElse("to keep such records from now on: "
+                                    + command("alter").option("--dead-letter", "TOPIC"))));
         }
         long expired = QueueJson.sum(queue.partitions(), QueueDescription.Progress::expired);
         if (expired > 0) {
@@ -177,9 +181,14 @@ public final class QueueFindings {
                 .filter(topic -> !queue.deadLetterTopicNeeds().isEmpty())
                 .ifPresent(topic -> findings.add(new Finding(
                         "has a dead-letter topic, " + topic + ", that keeps less than its topics do",
-                        "lograft topic alter " + topic
-                                + queue.deadLetterTopicNeeds().entrySet().stream()
-                                        .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
-                                        .collect(Collectors.joining()))));
+                        alteration(topic).toString())));
+    }
+
+    private ShellCommand alteration(String topic) {
+        ShellCommand command = ShellCommand.lograft("topic alter").argument(topic);
+        for (Map.Entry<String, String> setting : queue.deadLetterTopicNeeds().entrySet()) {
+            command = command.option("-c", setting.getKey() + "=" + setting.getValue());
+        }
+        return command;
     }
 }

@@ -6,6 +6,7 @@ import io.lograft.client.queue.QueueKeys;
 import io.lograft.client.queue.Queues;
 import io.lograft.model.Amount;
 import io.lograft.model.SettingUnit;
+import io.lograft.model.ShellCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -105,14 +106,14 @@ public final class QueueTextFormatter {
         return whole.length() > KEY_CHARS_MAX ? whole.substring(0, KEY_CHARS_MAX) + "…" : whole;
     }
 
-    /** The option that names this key on a command line. Empty for a key that is too long to be typed. */
-    static Optional<String> keyOption(ByteBuffer key) {
+    /** Adds the option that names this key, unless the key is too long to be typed. */
+    static ShellCommand withKey(ShellCommand command, ByteBuffer key) {
         return key.remaining() > KEY_CHARS_MAX
-                ? Optional.empty()
-                : Optional.of(text(key)
+                ? command
+                : text(key)
                         .filter(text -> text.equals(TerminalEscaper.escapeLine(text)))
-                        .map(text -> "--key=" + TerminalEscaper.shellWord(text))
-                        .orElseGet(() -> "--key-base64=" + QueueJson.base64(key)));
+                        .map(text -> command.option("--key=", text))
+                        .orElseGet(() -> command.option("--key-base64=", QueueJson.base64(key)));
     }
 
     /** Decodes bytes as UTF-8, or returns empty if they are not valid. */

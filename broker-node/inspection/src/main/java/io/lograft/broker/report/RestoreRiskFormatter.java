@@ -1,7 +1,7 @@
 package io.lograft.broker.report;
 
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.RestoreAdmin;
+import io.lograft.model.ShellCommand;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,15 +33,13 @@ public final class RestoreRiskFormatter {
     }
 
     private static String rewindCommand(RestoreAdmin.GroupAtRisk group) {
-        String target = group.rewindTo().isEmpty()
-                ? "--to-earliest"
-                : group.rewindTo().entrySet().stream()
-                        .map(to -> to.getKey().topic() + ":" + to.getKey().partition() + "=" + to.getValue())
-                        .collect(Collectors.joining(",", "--to-offsets ", ""));
-        String verb = group.isQueue() ? "lograft queue reset " : "lograft group reset-offsets ";
-        String name = TerminalEscaper.shellWord(group.name());
-        return group.name().startsWith("-")
-                ? verb + target + " --execute -- " + name
-                : verb + name + " " + target + " --execute";
+        ShellCommand reset = ShellCommand.lograft(group.isQueue() ? "queue reset" : "group reset-offsets")
+                .argument(group.name());
+        String offsets = group.rewindTo().entrySet().stream()
+                .map(to -> to.getKey().topic() + ":" + to.getKey().partition() + "=" + to.getValue())
+                .collect(Collectors.joining(","));
+        return (offsets.isEmpty() ? reset.flag("--to-earliest") : reset.option("--to-offsets", offsets))
+                .flag("--execute")
+                .toString();
     }
 }

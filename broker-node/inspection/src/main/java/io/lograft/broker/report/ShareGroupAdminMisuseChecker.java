@@ -1,12 +1,12 @@
 package io.lograft.broker.report;
 
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +35,8 @@ public final class ShareGroupAdminMisuseChecker {
     public static LograftException refusal(String name, String verb) {
         return new LograftException(
                 ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-                "'" + name + "' is a queue, not a consumer group: use lograft queue " + verb + " "
-                        + TerminalEscaper.shellWord(name));
+                "'" + name + "' is a queue, not a consumer group: use "
+                        + ShellCommand.lograft("queue " + verb).argument(name));
     }
 
     /** Returns a warning if new partitions affect key-ordered queues on this topic that the user may see. Blocks. */

@@ -4,6 +4,7 @@ import io.lograft.client.TransactionDescription;
 import io.lograft.client.TransactionDescription.InGroup;
 import io.lograft.client.TransactionDescription.InPartition;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,12 +74,7 @@ record TransactionFindings(Instant now) {
         }
         Instant timeout = transaction.started().orElseThrow().plus(transaction.timeout());
         return "check its producer; the transaction times out at " + timeout.truncatedTo(ChronoUnit.SECONDS)
-                + "; to discard its records now: lograft transaction abort " + argument(transaction.transactionalId());
-    }
-
-    /** Operators paste the command into a shell, and any client may have chosen the id. */
-    private static String argument(String id) {
-        String quoted = id.matches("[\\w.:-]+") ? id : "'" + id.replace("'", "'\\''") + "'";
-        return id.startsWith("-") ? "-- " + quoted : quoted;
+                + "; to discard its records now: "
+                + ShellCommand.lograft("transaction abort").argument(transaction.transactionalId());
     }
 }

@@ -86,6 +86,24 @@ class QueueFindingsTest {
     }
 
     @Test
+    void aNameThatBeginsWithADashIsNoOptionOfTheAdvisedCommand() {
+        QueueDescription queue = new QueueDescription(
+                "-q",
+                "",
+                1,
+                new TreeMap<>(),
+                List.of("orders"),
+                List.of(),
+                List.of(progress(5, 900_000, paused(new byte[] {'k'}, 12))));
+
+        assertThat(QueueFindings.of(queue, NOW_MS))
+                .extracting(Finding::next)
+                .containsExactly(
+                        "fix the cause, then end the pause: lograft queue retry --key=k -- -q",
+                        "start one, for example: lograft queue work -- -q COMMAND");
+    }
+
+    @Test
     void aKeyThatCannotBeTypedIsGivenInBase64() {
         for (byte[] key : List.of(new byte[] {-1, 0}, new byte[] {0, 0})) {
             assertThat(findings(queue(ONE_WORKER, progress(0, 0, paused(key, 1)))))

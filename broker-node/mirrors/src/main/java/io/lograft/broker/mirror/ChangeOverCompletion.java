@@ -4,6 +4,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,8 @@ record ChangeOverCompletion(
         List<String> notes = new ArrayList<>();
         if (!open.isEmpty()) {
             notes.add("the source still accepts records for " + Amount.some(List.copyOf(open))
-                    + ". To find a producer that was forgotten there, run: lograft mirror check " + request.mirror());
+                    + ". To find a producer that was forgotten there, run: "
+                    + ShellCommand.lograft("mirror check").argument(request.mirror()));
         }
         if (request.isFailover() && !topics.isEmpty()) {
             notes.add(

@@ -7,6 +7,7 @@ import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,9 +93,12 @@ public sealed interface MirrorTopicPlan {
             return view.replacement(mirror, own.get(), name)
                     .<MirrorTopicPlan>map(reason -> new Skip(
                             reason,
-                            "keep the old records with \"lograft mirror failover " + mirror.name() + " --topic=" + name
-                                    + "\", or delete them with \"lograft topic delete " + name
-                                    + "\" to copy the new topic"))
+                            "keep the old records with \""
+                                    + ShellCommand.lograft("mirror failover")
+                                            .argument(mirror.name())
+                                            .option("--topic=", name)
+                                    + "\", or delete them with \""
+                                    + ShellCommand.lograft("topic delete").argument(name) + "\" to copy the new topic"))
                     .orElseGet(() -> new Follow(
                             present.get().partitions().size()
                                     < offer.topic().leaders().size(),
@@ -129,7 +133,8 @@ public sealed interface MirrorTopicPlan {
                                 mayMissTombstones(link, settings, wallMs)))
                 .orElseGet(() -> new Skip(
                         "a topic of this name exists here",
-                        "delete it with \"lograft topic delete " + name
+                        "delete it with \""
+                                + ShellCommand.lograft("topic delete").argument(name)
                                 + "\", and the mirror creates it; or keep it with: "
                                 + MirrorOwnership.commandToExclude(mirror.name(), name)));
     }

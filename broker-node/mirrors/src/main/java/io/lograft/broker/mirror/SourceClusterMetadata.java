@@ -4,6 +4,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -50,8 +51,8 @@ public record SourceClusterMetadata(
     /** What an operator can do about a mirrored topic that the source {@link #lacks}. */
     public static String cureOfDeletion(String mirror, String topic) {
         return "if the source still has it, allow the mirror's user to read it there. Otherwise delete the copy with"
-                + " \"lograft topic delete " + topic + "\", or keep it with \"lograft mirror failover " + mirror
-                + " --topic=" + topic + "\"";
+                + " \"" + ShellCommand.lograft("topic delete").argument(topic) + "\", or keep it with \""
+                + ShellCommand.lograft("mirror failover").argument(mirror).option("--topic=", topic) + "\"";
     }
 
     /** Why {@link #leader} is empty. */

@@ -11,10 +11,10 @@ import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.mirror.MirroredAcls;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +183,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                     + grant(missing);
         }
         return fences.isEmpty() && missing.stream().allMatch(this::isGovernedBySource)
-                ? "run \"" + topics.command("alter") + " --access acls\", or " + grant(missing)
+                ? "run \"" + topics.command("alter").option("--access", "acls") + "\", or " + grant(missing)
                 : grant(missing);
     }
 
@@ -196,11 +196,12 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     private static String command(String verb, AccessRule rule) {
-        return "lograft security " + verb + " " + TerminalEscaper.shellWord(rule.principal()) + " "
-                + rule.operation().word() + " "
-                + TerminalEscaper.shellWord(rule.resources())
-                + (rule.host().equals(Names.ANY) ? "" : " --host " + TerminalEscaper.shellWord(rule.host()))
-                + (rule.isDeny() ? " --deny" : "");
+        ShellCommand command = ShellCommand.lograft("security " + verb)
+                .argument(rule.principal())
+                .argument(rule.operation().word())
+                .argument(rule.resources());
+        ShellCommand fromHost = rule.host().equals(Names.ANY) ? command : command.option("--host", rule.host());
+        return (rule.isDeny() ? fromHost.flag("--deny") : fromHost).toString();
     }
 
     private Stream<ChangeOverFinding> missingUsers() {
@@ -234,7 +235,9 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                                 Kind.USERS_MISSING,
                                 byDoubt.get(false),
                                 "these users have ACLs at the source, but no password here",
-                                name -> "run \"lograft security user add " + TerminalEscaper.shellWord(name)
+                                name -> "run \""
+                                        + ShellCommand.lograft("security user add")
+                                                .argument(name)
                                         + "\", or \"lograft security user import\" for Kafka's JAAS file"),
                         ChangeOverFinding.about(
                                 Kind.USERS_MISSING,

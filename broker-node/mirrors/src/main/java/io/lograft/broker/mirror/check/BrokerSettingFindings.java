@@ -9,6 +9,7 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.metadata.setting.TransactionSettingTable;
+import io.lograft.model.ShellCommand;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +130,7 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                 setting.key() + " is " + there + " at the source and "
                         + own(setting).orElse("not set") + " here, so " + consequence,
                 setting.changesAtRunTime()
-                        ? "run: lograft broker config --set " + assignment
+                        ? "run: " + ShellCommand.lograft("broker config").option("--set", assignment)
                         : "put " + assignment + " into each broker's file, and restart the brokers");
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.check;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ShellCommand;
 import java.util.Collection;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,7 +45,7 @@ public record CheckedTopics(
     }
 
     /** Returns a command about this mirror, such as {@code lograft mirror resume NAME}. */
-    String command(String verb) {
-        return "lograft mirror " + verb + " " + mirror.name();
+    ShellCommand command(String verb) {
+        return ShellCommand.lograft("mirror " + verb).argument(mirror.name());
     }
 }

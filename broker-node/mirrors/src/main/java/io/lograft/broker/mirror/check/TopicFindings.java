@@ -7,6 +7,7 @@ import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorTopicSelector;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ public record TopicFindings(CheckedTopics topics) {
                         "these topics are not copied, because their names begin with two underscores",
                         name -> topics.hasEnded()
                                 ? "if you need them, copy them with a new mirror and --topic "
-                                        + MirrorTopicSelector.optionValueFor(name)
+                                        + ShellCommand.word(MirrorTopicSelector.patternFor(name))
                                 : "run \"" + include(name) + "\", or the same with --exclude if you do not need them"),
                 ChangeOverFinding.about(
                         Kind.TOPICS_LEFT_OUT,
@@ -110,8 +111,8 @@ public record TopicFindings(CheckedTopics topics) {
                                 : "if you need them, run: " + include("PATTERN")));
     }
 
-    private String include(String name) {
-        return topics.command("alter") + " --topic=" + MirrorTopicSelector.optionValueFor(name);
+    private ShellCommand include(String name) {
+        return topics.command("alter").option("--topic=", MirrorTopicSelector.patternFor(name));
     }
 
     private boolean isCopiedByAnother(String name) {

@@ -7,13 +7,13 @@ import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverUndo;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
-import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
+import io.lograft.model.ShellCommand;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.EndMirrorRequest;
 import io.lograft.proto.v1.EndMirrorResponse;
@@ -26,7 +26,6 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -224,11 +223,11 @@ final class MirrorChangeOverService {
     }
 
     private static String rewind(String group, List<String> topics) {
-        String options = topics.stream().map(topic -> "--topic=" + topic).collect(Collectors.joining(" "))
-                + " --to-earliest --execute";
-        String name = TerminalEscaper.shellWord(group);
-        return "lograft group reset-offsets "
-                + (group.startsWith("-") ? options + " -- " + name : name + " " + options);
+        ShellCommand reset = ShellCommand.lograft("group reset-offsets").argument(group);
+        for (String topic : topics) {
+            reset = reset.option("--topic=", topic);
+        }
+        return reset.flag("--to-earliest").flag("--execute").toString();
     }
 
     synchronized void close() {

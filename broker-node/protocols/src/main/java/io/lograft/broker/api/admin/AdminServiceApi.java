@@ -17,6 +17,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
@@ -163,8 +164,10 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
                 image.replicaBrokers().stream().filter(BrokerImage::isAvailable).count();
         String later = image.supports(Feature.TOPIC_GROWTH)
                 ? "; it gets the others once they are back"
-                : ", and keeps that number; once they are back: lograft partition reassign plan --topic "
-                        + created.getName() + " --replication-factor " + usual;
+                : ", and keeps that number; once they are back: "
+                        + ShellCommand.lograft("partition reassign plan")
+                                .option("--topic", created.getName())
+                                .option("--replication-factor", usual);
         String warning = "topic " + created.getName() + " has " + Amount.of(created.getReplicationFactor(), "replica")
                 + " instead of "
                 + usual + ", as " + available + " of " + Amount.present(known, "broker")

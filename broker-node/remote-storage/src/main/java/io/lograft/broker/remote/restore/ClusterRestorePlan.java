@@ -16,6 +16,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -146,8 +147,10 @@ final class ClusterRestorePlan {
         if (hasGrown && !deleted.isPurging()) {
             TopicRecord topic = deleted.topic();
             notes.add("a topic " + topic.name() + " is deleted in the backup and stays so, but has later uploads;"
-                    + " if it was in use again, run this before remote.storage.delete.delay.ms has passed:"
-                    + " lograft topic restore " + topic.name() + " --id " + topic.id());
+                    + " if it was in use again, run this before remote.storage.delete.delay.ms has passed: "
+                    + ShellCommand.lograft("topic restore")
+                            .argument(topic.name())
+                            .option("--id", topic.id()));
         }
     }
 

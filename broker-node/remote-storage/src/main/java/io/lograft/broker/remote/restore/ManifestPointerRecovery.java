@@ -13,6 +13,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ShellCommand;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -140,9 +141,8 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
         List<String> notes = new ArrayList<>(log.damage().stream().toList());
         String name = log.topic().name();
         if (old.topic(log.id().topic()).isEmpty()) {
-            notes.add("topic " + name
-                    + " is deleted in these metadata, and has uploaded since; to keep it, run: lograft topic restore "
-                    + name);
+            notes.add("topic " + name + " is deleted in these metadata, and has uploaded since; to keep it, run: "
+                    + ShellCommand.lograft("topic restore").argument(name));
         }
         return notes;
     }

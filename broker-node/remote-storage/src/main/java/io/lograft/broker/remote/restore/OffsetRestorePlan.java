@@ -9,6 +9,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
@@ -110,7 +111,10 @@ final class OffsetRestorePlan {
                 notes.add("topic " + deleted.topic().name()
                         + " is deleted in the backup, and stays so. To bring it back"
                         + (names == null ? "" : " with the offsets of " + String.join(", ", names))
-                        + ", run: lograft topic restore " + deleted.topic().name() + " --id " + id);
+                        + ", run: "
+                        + ShellCommand.lograft("topic restore")
+                                .argument(deleted.topic().name())
+                                .option("--id", id));
             }
         });
         SortedSet<String> others =

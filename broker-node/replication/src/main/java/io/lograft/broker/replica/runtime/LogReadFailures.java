@@ -4,6 +4,7 @@ import io.lograft.broker.log.DamagedRangeException;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 
@@ -25,9 +26,10 @@ public final class LogReadFailures {
         return damage.isUnavailable()
                 ? withRange
                         .withCode(ErrorCode.RECORDS_DAMAGED)
-                        .withAdvice("to continue without these records, run: lograft partition give-up-range "
-                                + partition.topic() + ":" + partition.partition() + " --offsets " + range.startOffset()
-                                + "-" + (range.endOffset() - 1))
+                        .withAdvice("to continue without these records, run: "
+                                + ShellCommand.lograft("partition give-up-range")
+                                        .argument(partition)
+                                        .option("--offsets", range.startOffset() + "-" + (range.endOffset() - 1)))
                 : withRange;
     }
 }

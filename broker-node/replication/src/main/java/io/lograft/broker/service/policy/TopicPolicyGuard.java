@@ -21,6 +21,7 @@ import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ReplacedNames;
+import io.lograft.model.ShellCommand;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -185,8 +186,9 @@ public final class TopicPolicyGuard {
         return MetadataCommandReply.refused(
                 ErrorCode.POLICY_VIOLATION,
                 "the deleted topic " + name + " keeps its name, because of "
-                        + TopicPolicySettingTable.RESERVE_DELETED_PATTERN.key() + "; run lograft topic restore "
-                        + name + ", or lograft topic purge " + name);
+                        + TopicPolicySettingTable.RESERVE_DELETED_PATTERN.key() + "; run "
+                        + ShellCommand.lograft("topic restore").argument(name) + ", or "
+                        + ShellCommand.lograft("topic purge").argument(name));
     }
 
     /** Returns true if the reply refuses to create this name because a deleted topic keeps it. */
