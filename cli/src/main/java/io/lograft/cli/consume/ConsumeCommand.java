@@ -9,14 +9,13 @@ import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
-import io.lograft.client.TopicListing;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
-import io.lograft.model.ReplacedNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
@@ -52,7 +51,8 @@ public final class ConsumeCommand extends ConnectedCommand {
     @Option(
             names = "--include",
             paramLabel = "REGEX",
-            description = "Also read all existing topics whose whole name matches.")
+            description =
+                    "Also read all topics whose whole name matches. Those that are created later are read from their start.")
     private String include;
 
     @ArgGroup
@@ -172,10 +172,7 @@ public final class ConsumeCommand extends ConnectedCommand {
         boolean isEndless = !isUntilEnd && maxMessages == NO_LIMIT && timeoutMs == null;
         StartupRetry startup = new StartupRetry(
                 context, startTimeout.orElse(isEndless ? StartTimeoutOption.UNLIMITED : Duration.ZERO));
-        if (include != null) {
-            Pattern names = checked("--include", include, Pattern::compile);
-            startup.run(() -> addMatching(cluster, names));
-        }
+        Optional<TopicPattern> followed = include == null ? Optional.empty() : addMatching(context, cluster, startup);
         check(topics.size() == 1 || partition == null, "--partition is for one topic");
         startup.run(() -> topics.forEach(topic -> context.checkTopic(cluster, topic)));
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
@@ -187,29 +184,42 @@ public final class ConsumeCommand extends ConnectedCommand {
             if (group == null) {
                 ConsumeStartOffset defaultStart = isUntilEnd ? ConsumeStartOffset.BEGINNING : ConsumeStartOffset.END;
                 StandaloneConsumeLoop.Task task = new StandaloneConsumeLoop.Task(
-                        topics, partition, from == null ? defaultStart : from, limit, isUntilEnd, isolation, ownRack);
-                new StandaloneConsumeLoop(task, printer).run(cluster, startup);
+                        topics,
+                        followed,
+                        partition,
+                        from == null ? defaultStart : from,
+                        limit,
+                        isUntilEnd,
+                        isolation,
+                        ownRack);
+                new StandaloneConsumeLoop(task, printer, context.err()).run(cluster, startup);
             } else {
                 GroupConsumeLoop.Task task = new GroupConsumeLoop.Task(
-                        topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
+                        topics, followed, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
                 new GroupConsumeLoop(task, printer, context).run(cluster, group);
             }
         }
         return CliCommandResult.NONE;
     }
 
-    private void addMatching(Lograft cluster, Pattern names) {
-        List<String> matching = cluster.admin().listTopics().stream()
-                .filter(topic -> !topic.isInternal()
-                        && !ReplacedNames.isReplaced(topic.name())
-                        && names.matcher(topic.name()).matches())
-                .map(TopicListing::name)
+    /** Adds the topics that match now. Returns the pattern if the command has to follow it. */
+    private Optional<TopicPattern> addMatching(CliContext context, Lograft cluster, StartupRetry startup)
+            throws InterruptedException {
+        Pattern names = checked("--include", include, Pattern::compile);
+        TopicPattern pattern =
+                TopicPattern.of(names, startup.call(() -> cluster.admin().listTopics()));
+        pattern.atStart().keySet().stream()
                 .filter(name -> !topics.contains(name))
-                .toList();
-        if (matching.isEmpty() && topics.isEmpty()) {
-            throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic matches '" + names + "'");
+                .toList()
+                .forEach(topics::add);
+        boolean isFollowed = !isUntilEnd && partition == null;
+        if (topics.isEmpty()) {
+            if (!isFollowed) {
+                throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic matches '" + names + "'");
+            }
+            context.err().println("note: no topic matches '" + names + "' yet");
         }
-        topics.addAll(matching);
+        return isFollowed ? Optional.of(pattern) : Optional.empty();
     }
 
     /** Returns the reset policy for partitions without a committed offset. */

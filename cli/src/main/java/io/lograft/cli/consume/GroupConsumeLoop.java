@@ -5,6 +5,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.GroupProtocol;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,12 +48,14 @@ final class GroupConsumeLoop {
     /**
      * The topics to read, and when to stop.
      *
+     * @param pattern matches further topics, which may be created later
      * @param isUntilEnd stop at the ends found at the start
      * @param reset where to begin without committed offsets
      * @param commits false to leave the group's offsets as they are
      */
     record Task(
             List<String> topics,
+            Optional<TopicPattern> pattern,
             long maxMessages,
             boolean isUntilEnd,
             OffsetReset reset,
@@ -94,6 +98,7 @@ final class GroupConsumeLoop {
                 .clientId("lograft consume")
                 .isolation(task.isolation())
                 .rack(task.rack())
+                .groupProtocol(task.pattern().map(TopicPattern::groupProtocol).orElse(GroupProtocol.CONSUMER))
                 .build();
         context.gracefulExit()
                 .onSignal(
@@ -106,7 +111,10 @@ final class GroupConsumeLoop {
             consumer = member;
             findEnds();
             commitDueMs = nowMs() + COMMIT_EVERY_MS;
-            member.subscribe(task.topics(), task.commits() ? new CommitOnRevoke() : new SeekOnAssign(cluster.admin()));
+            member.subscribe(
+                    task.topics(),
+                    task.pattern().map(pattern -> pattern.names().pattern()).orElse(""),
+                    task.commits() ? new CommitOnRevoke() : new SeekOnAssign(cluster.admin()));
             boolean isRead = read() && printer.hasReaderAtEnd();
             isOver = true;
             if (isRead && task.commits()) {
@@ -316,7 +324,8 @@ final class GroupConsumeLoop {
             Map<TopicPartition, Long> highWatermarks = admin.endOffsets(partitions, Isolation.UNCOMMITTED);
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 long start = starts.get(partition);
-                long fallback = task.reset() == OffsetReset.EARLIEST ? start : end;
+                boolean isNewTopic = !task.topics().contains(partition.topic());
+                long fallback = task.reset() == OffsetReset.EARLIEST || isNewTopic ? start : end;
                 long wanted =
                         offsets.containsKey(partition) ? offsets.get(partition).offset() : fallback;
                 consumer.seek(partition, Math.max(start, Math.min(wanted, highWatermarks.get(partition))));

@@ -7,14 +7,18 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The poll loop of {@code consume} without a consumer group. It prints the records of topics, or of one partition. */
@@ -24,11 +28,13 @@ final class StandaloneConsumeLoop {
     /**
      * The topics to read, where to start and when to stop.
      *
+     * @param pattern matches further topics, which may be created later
      * @param partition null for all
      * @param isUntilEnd stop at the ends found at the start
      */
     record Task(
             List<String> topics,
+            Optional<TopicPattern> pattern,
             Integer partition,
             ConsumeStartOffset start,
             long maxMessages,
@@ -39,9 +45,12 @@ final class StandaloneConsumeLoop {
     private final Task task;
     private final DamagedRangePolicy atDamage;
     private final RecordPrinter printer;
+    private final PrintStream err;
+    private Optional<TopicPatternFollower> follower = Optional.empty();
     private long left;
 
-    StandaloneConsumeLoop(Task task, RecordPrinter printer) {
+    StandaloneConsumeLoop(Task task, RecordPrinter printer, PrintStream err) {
+        this.err = err;
         this.task = task;
         this.atDamage = task.isUntilEnd() ? DamagedRangePolicy.FAIL : DamagedRangePolicy.WAIT;
         this.printer = printer;
@@ -57,6 +66,8 @@ final class StandaloneConsumeLoop {
         if (!task.isUntilEnd()) {
             try (Consumer consumer = cluster.consumer(options)) {
                 startup.run(() -> assignAndSeek(consumer, cluster.admin()));
+                follower = task.pattern()
+                        .map(pattern -> new TopicPatternFollower(pattern, task.topics(), cluster.admin(), err));
                 print(consumer, Map.of());
             }
             return;
@@ -83,7 +94,9 @@ final class StandaloneConsumeLoop {
         } else {
             consumer.assign(partitions(consumer));
         }
-        task.start().seek(consumer, admin, consumer.assignment());
+        if (!task.topics().isEmpty()) {
+            task.start().seek(consumer, admin, consumer.assignment());
+        }
     }
 
     private List<TopicPartition> partitions(Consumer consumer) {
@@ -125,7 +138,7 @@ final class StandaloneConsumeLoop {
                 && !Thread.currentThread().isInterrupted()
                 && !(task.isUntilEnd() && isAtEnd(consumer, ends))
                 && printer.hasReader()) {
-            List<ConsumerRecord> records = atDamage.poll(consumer, POLL).stream()
+            List<ConsumerRecord> records = poll(consumer).stream()
                     .filter(record -> !task.isUntilEnd() || record.offset() < ends.get(record.topicPartition()))
                     .limit(left)
                     .toList();
@@ -133,6 +146,20 @@ final class StandaloneConsumeLoop {
             if (!printer.print(records)) {
                 return;
             }
+        }
+    }
+
+    private List<ConsumerRecord> poll(Consumer consumer) {
+        follower.ifPresent(topics -> topics.tick(consumer));
+        try {
+            return atDamage.poll(consumer, POLL);
+        } catch (LograftException failure) {
+            boolean isDropped = failure.code() == ErrorCode.UNKNOWN_TOPIC
+                    && follower.filter(topics -> topics.refresh(consumer)).isPresent();
+            if (!isDropped) {
+                throw failure;
+            }
+            return List.of();
         }
     }
 

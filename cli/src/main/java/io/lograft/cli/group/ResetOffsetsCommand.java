@@ -229,10 +229,14 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     }
 
     private static Duration duration(String text) {
+        if (text.contains("-")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is negative, which may mean back or forward; leave the minus out to go back");
+        }
         try {
             return text.matches("[0-9]{1,9}[smhdSMHD]")
                     ? Duration.ofMillis(SettingUnit.MILLISECONDS.parse(text))
-                    : Duration.parse(text).abs();
+                    : Duration.parse(text);
         } catch (AmbiguousValueException ambiguous) {
             throw new IllegalArgumentException("'" + text + "': " + ambiguous.getMessage(), ambiguous);
         } catch (DateTimeParseException e) {

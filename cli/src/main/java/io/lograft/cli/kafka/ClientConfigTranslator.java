@@ -1,8 +1,11 @@
 package io.lograft.cli.kafka;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Translates the producer and consumer settings given to one of Kafka's command-line tools into options of the Lograft
@@ -13,6 +16,15 @@ final class ClientConfigTranslator {
     static final String AUTOMATIC_REASON = "the client here does that by itself";
     private static final String INTERCEPTORS = "interceptor.classes";
     private static final String NO_CLASSES = "these commands load no classes";
+
+    /** The settings that only tune how Kafka's clients batch, fetch, retry and keep their connections and groups. */
+    private static final Pattern TUNING = Pattern.compile(
+            "(linger|batch|buffer|retry|reconnect|request|fetch|metadata|socket|session|heartbeat|connections|send|receive)[.].+"
+                    + "|max[.](block|in|poll|partition)[.].+|retries|enable[.]idempotence|auto[.]commit[.]interval[.]ms|group[.]protocol");
+
+    /** What the console tools take by {@code --property}. Kafka ignores it among the client's settings too. */
+    private static final Pattern OF_TOOL =
+            Pattern.compile("(parse|print)[.].+|.+[.](separator|delimiter)|null[.](marker|literal)|ignore[.]error");
 
     private final KafkaToolCommandLine line;
     /** The settings that are not dealt with yet. */
@@ -69,8 +81,16 @@ final class ClientConfigTranslator {
         take(INTERCEPTORS)
                 .filter(classes -> !classes.isEmpty())
                 .ifPresent(classes -> line.notes().add(INTERCEPTORS + " ignored: " + NO_CLASSES));
-        if (!remaining.isEmpty()) {
-            line.notes().add(String.join(", ", remaining.keySet()) + " ignored: " + AUTOMATIC_REASON);
+        remaining.keySet().stream()
+                .collect(Collectors.groupingBy(
+                        ClientConfigTranslator::whyIgnored, LinkedHashMap::new, Collectors.joining(", ")))
+                .forEach((why, names) -> line.notes().add(names + " ignored: " + why));
+    }
+
+    private static String whyIgnored(String name) {
+        if (OF_TOOL.matcher(name).matches()) {
+            return "it is not a setting of the client; pass it with --property";
         }
+        return TUNING.matcher(name).matches() ? AUTOMATIC_REASON : "these commands have no such setting";
     }
 }

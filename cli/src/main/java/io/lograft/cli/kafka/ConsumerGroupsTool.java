@@ -6,11 +6,9 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Implements {@code kafka-consumer-groups.sh}, by translating its command line into {@code lograft group} commands.
@@ -48,10 +46,15 @@ final class ConsumerGroupsTool {
     private static TranslatedKafkaCommand list(KafkaToolCommandLine line) {
         line.ignoreWith("list", "members", "offsets", "all-topics", "dry-run", "execute", "export");
         line.allowOnly("list", "state", "all-groups", "verbose");
-        Set<String> states = line.all("state").stream()
-                .flatMap(list -> Stream.of(list.split(",", -1)))
-                .map(state -> state.strip().toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
+        Set<String> states = line.choices(
+                "state",
+                "PreparingRebalance",
+                "CompletingRebalance",
+                "Stable",
+                "Dead",
+                "Empty",
+                "Assigning",
+                "Reconciling");
         return TranslatedKafkaCommand.of(
                 line,
                 step(

@@ -47,7 +47,7 @@ final class GetOffsetsTool {
         line.atMostOne("topic-partitions", "partitions");
         String time = line.one("time").orElse("latest").toLowerCase(Locale.ROOT);
         Map<String, IntPredicate> requested = partitions(line, new KafkaToolTopicSelector(line, lookups));
-        return switch (time) {
+        TranslatedKafkaCommand query = switch (time) {
             case "-1", "latest" -> ends(line, requested, ClusterJson.Partition::highWatermark);
             case "-2", "earliest" -> ends(line, requested, ClusterJson.Partition::logStart);
             case "-4", "earliest-local" ->
@@ -74,6 +74,25 @@ final class GetOffsetsTool {
                 yield search(line, requested, Long.parseLong(time));
             }
         };
+        if (!line.has("partitions") && !line.has("topic-partitions")) {
+            return query;
+        }
+        return new TranslatedKafkaCommand(
+                line,
+                (clients, out) -> {
+                    requireMatch(clients.lograft(), requested);
+                    query.work().run(clients, out);
+                },
+                query.steps());
+    }
+
+    private static void requireMatch(Lograft cluster, Map<String, IntPredicate> requested) {
+        boolean hasMatch = requested.entrySet().stream()
+                .anyMatch(topic -> cluster.admin().describeTopic(topic.getKey()).partitions().stream()
+                        .anyMatch(partition -> topic.getValue().test(partition.number())));
+        if (!hasMatch) {
+            throw new KafkaToolUsageException("no partition matches");
+        }
     }
 
     private static Map<String, IntPredicate> partitions(KafkaToolCommandLine line, KafkaToolTopicSelector topics) {

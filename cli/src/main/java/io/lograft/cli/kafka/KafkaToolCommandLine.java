@@ -1,7 +1,9 @@
 package io.lograft.cli.kafka;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +76,21 @@ record KafkaToolCommandLine(
     /** Returns the value of a required option, or throws if it is missing. */
     String required(String... names) {
         return one(names).orElseThrow(() -> new KafkaToolUsageException(tool + " needs --" + names[0]));
+    }
+
+    /** Returns the words of an option's comma-separated lists, in lower case. Throws for one that is not allowed. */
+    Set<String> choices(String name, String... allowed) {
+        Set<String> chosen = new HashSet<>();
+        for (String list : all(name)) {
+            for (String word : list.split(",", -1)) {
+                if (Stream.of(allowed).noneMatch(word.strip()::equalsIgnoreCase)) {
+                    throw new KafkaToolUsageException(
+                            "--" + name + " " + word + " is not one of " + String.join(", ", allowed));
+                }
+                chosen.add(word.strip().toLowerCase(Locale.ROOT));
+            }
+        }
+        return chosen;
     }
 
     /** Returns which of these actions is given. Throws unless there is exactly one. */

@@ -105,6 +105,11 @@ final class KafkaToolOptionParser {
         Map<String, List<String>> ignored = new LinkedHashMap<>();
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
+            if (argument.matches("(?s)-?[\\p{Pd}\u2212&&[^-]]+-?[a-z].*")) {
+                throw new KafkaToolUsageException(
+                        "'" + argument + "' begins with a long dash, as web pages print it; write --"
+                                + argument.replaceFirst("^[^a-z]+", ""));
+            }
             if (!isOption(argument)) {
                 // An empty variable of a script leaves an empty word.
                 if (!argument.isBlank() && !argument.equals("--")) {

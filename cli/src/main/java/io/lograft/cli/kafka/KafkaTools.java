@@ -92,6 +92,18 @@ public final class KafkaTools {
             Map.entry("ShareGroupCommand", "kafka-share-groups"),
             Map.entry("ConsoleShareConsumer", "kafka-console-share-consumer"));
 
+    /** Classes that old tutorials run, and the command that does their job today. */
+    private static final Map<String, String> SUCCESSORS = Map.of(
+            "ConsumerOffsetChecker", "kafka-consumer-groups.sh --describe --group GROUP",
+            "CreateTopicCommand", "kafka-topics.sh --create --topic TOPIC",
+            "ListTopicCommand", "kafka-topics.sh --describe",
+            "DeleteTopicCommand", "kafka-topics.sh --delete --topic TOPIC",
+            "PreferredReplicaLeaderElectionCommand",
+                    "kafka-leader-election.sh --election-type preferred --all-topic-partitions",
+            "SimpleConsumerShell", "kafka-console-consumer.sh --topic TOPIC --partition N",
+            "DumpLogSegments", "lograft log dump FILE",
+            "ShutdownBroker", "lograft broker drain ID");
+
     private final Map<String, String> environment;
     private final CommandOutputStream out;
     private final PrintStream err;
@@ -128,8 +140,13 @@ public final class KafkaTools {
     static TranslatedKafkaCommand translate(String tool, List<String> arguments, KafkaToolLookups lookups) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
-            String named = CLASSES.getOrDefault(className.substring(className.lastIndexOf('.') + 1), className);
-            return translate(named, arguments.subList(1, arguments.size()), lookups);
+            String simpleName = className.substring(className.lastIndexOf('.') + 1);
+            if (SUCCESSORS.containsKey(simpleName)) {
+                throw new KafkaToolUsageException(
+                        "there is no " + simpleName + " here; run " + SUCCESSORS.get(simpleName));
+            }
+            return translate(
+                    CLASSES.getOrDefault(simpleName, className), arguments.subList(1, arguments.size()), lookups);
         }
         if (!TOOLS.containsKey(tool)) {
             throw new KafkaToolUsageException(

@@ -50,6 +50,13 @@ final class KafkaTopicsTool {
         line.ignoreWith("create", "if-exists", "exclude-internal", "delete-config");
         line.allowOnly(
                 "create", "topic", "partitions", "replication-factor", "replica-assignment", "config", "if-not-exists");
+        // An empty variable of a script would give the topic the default, such as a week's retention.
+        line.all("config").stream()
+                .filter(setting -> setting.strip().endsWith("="))
+                .findFirst()
+                .ifPresent(setting -> {
+                    throw new KafkaToolUsageException("--config " + setting + " has no value");
+                });
         String name = line.required("topic");
         String created = "Created topic " + name + ".\n";
         if (!line.has("replica-assignment")) {

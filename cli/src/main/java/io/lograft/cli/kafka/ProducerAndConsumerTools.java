@@ -79,6 +79,7 @@ final class ProducerAndConsumerTools {
 
     static TranslatedKafkaCommand produce(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = PRODUCER.parse(arguments, lookups);
+        refusePartitionInTopic(line);
         String topic = line.required("topic");
         KafkaToolCommandLine.Command command = line.command("produce").named(topic);
         addReaderOptions(line, command, properties(line.one("reader-config"), line.all("property"), lookups));
@@ -91,6 +92,16 @@ final class ProducerAndConsumerTools {
         producer.noteIgnored();
         return new TranslatedKafkaCommand(
                 line, new AutoCreateTrigger(topic), List.of(step(command, Output.PASSTHROUGH)));
+    }
+
+    /** Lograft's commands would take {@code orders:1} for one partition, and Kafka's for an invalid name. */
+    private static void refusePartitionInTopic(KafkaToolCommandLine line) {
+        line.all("topic").stream()
+                .filter(topic -> topic.contains(":"))
+                .findFirst()
+                .ifPresent(topic -> {
+                    throw new KafkaToolUsageException("--topic " + topic + ": a topic's name has no colon");
+                });
     }
 
     /** Merges a file's properties with those of {@code --property}, which take precedence. */
@@ -135,7 +146,12 @@ final class ProducerAndConsumerTools {
         if (line.has("topic") == line.has("include")) {
             throw new KafkaToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
         }
+        refusePartitionInTopic(line);
         line.ignoreWith("offset", "from-beginning");
+        line.one("offset").filter(offset -> offset.startsWith("-")).ifPresent(offset -> {
+            throw new KafkaToolUsageException("--offset " + offset
+                    + " is negative: write earliest or latest, or use \"lograft consume TOPIC --last N\"");
+        });
         ClientConfigTranslator consumer = new ClientConfigTranslator(line);
         Optional<String> group = group(line, consumer);
         ConsoleConsumerFormatter format = format(line, lookups);

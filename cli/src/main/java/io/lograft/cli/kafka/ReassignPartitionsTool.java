@@ -21,7 +21,7 @@ final class ReassignPartitionsTool {
             .ignored("running reassignments always continue", "additional")
             .ignored("a throttle ends with its reassignment", "preserve-throttles")
             .ignored("commands time out by themselves", "timeout")
-            .ignored("this plan ignores racks; lograft cluster rebalance considers them", "disable-rack-aware")
+            .ignored("the plan always spreads replicas over the brokers' racks", "disable-rack-aware")
             .refused(
                     "replica.alter.log.dirs.io.max.bytes.per.second in the broker's file limits moves between directories",
                     "replica-alter-log-dirs-throttle")

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -52,10 +51,7 @@ final class ShareGroupTool {
 
     private static TranslatedKafkaCommand.Work list(KafkaToolCommandLine line) {
         line.allowOnly("list", "state", "all-groups", "verbose");
-        List<String> states = line.all("state").stream()
-                .flatMap(list -> Stream.of(list.split(",", -1)))
-                .map(String::strip)
-                .toList();
+        List<String> states = List.copyOf(line.choices("state", "Stable", "Dead", "Empty"));
         return (clients, out) ->
                 out.print(ShareGroupsToolFormatter.listed(listed(clients.admin()), line.has("state"), states));
     }

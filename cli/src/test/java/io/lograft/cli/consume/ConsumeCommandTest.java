@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code consume} while partitions, offsets and the coordinator change. */
 @Timeout(60)
@@ -298,6 +300,51 @@ class ConsumeCommandTest {
         assertThat(none.await()).isEqualTo(1);
         assertThat(none.err()).isEqualTo("error: UNKNOWN_TOPIC: no topic matches 'order'\n");
         assertThat(broken.await()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logs.*", "logs.* --group g", "logs.* --group g --no-commit"})
+    void aTopicThatMatchesLaterIsPrintedFromItsStart(String options) throws InterruptedException {
+        fake.createTopic("logs.web", 1);
+        writeTo("logs.web", "old");
+        Running reader = new Running(("consume --include " + options).split(" "));
+        until(() -> {
+            writeTo("logs.web", "now");
+            return !reader.lines().isEmpty();
+        });
+
+        fake.createTopic("other", 1);
+        writeTo("other", "unwanted");
+        fake.createTopic("logs.mail", 1);
+        writeTo("logs.mail", "mail");
+
+        until(() -> reader.lines().contains("mail"));
+        assertThat(reader.end()).as(reader.err()).isZero();
+        assertThat(reader.lines()).containsOnly("now", "mail").containsOnlyOnce("mail");
+    }
+
+    @Test
+    void aPatternWaitsForItsFirstTopicAndOutlivesADeletedOne() throws InterruptedException {
+        Running reader = new Running("consume", "--include", "logs.*", "--max-messages", "2");
+        until(() -> !reader.err().isEmpty());
+        assertThat(reader.err()).isEqualTo("note: no topic matches 'logs.*' yet\n");
+
+        fake.createTopic("logs.web", 1);
+        writeTo("logs.web", "web");
+        until(() -> reader.lines().contains("web"));
+        fake.deleteTopic("logs.web");
+        fake.createTopic("logs.mail", 1);
+        writeTo("logs.mail", "mail");
+
+        assertThat(reader.await()).as(reader.err()).isZero();
+        assertThat(reader.lines()).containsExactly("mail", "web");
+    }
+
+    private void writeTo(String topic, String value) {
+        try (Lograft cluster = Lograft.connect(fake.bootstrap());
+                Producer producer = cluster.producer()) {
+            producer.send(ProducerRecord.of(topic, value)).join();
+        }
     }
 
     @Test

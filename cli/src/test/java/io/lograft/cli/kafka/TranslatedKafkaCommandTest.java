@@ -251,6 +251,13 @@ class TranslatedKafkaCommandTest {
                 "kafka-get-offsets --topic orders --time yesterday | is not one of latest",
                 "kafka-delete-records --offset-json-file other | other is not a JSON object with \"partitions\"",
                 "kafka-features describe | there is no kafka-features here, but kafka-acls",
+                "kafka-topics –zookeeper localhost:2181 –list | begins with a long dash, as web pages print it; write --zookeeper",
+                "kafka-topics --list —exclude-internal | write --exclude-internal",
+                "kafka-run-class kafka.tools.ConsumerOffsetChecker --group g | run kafka-consumer-groups.sh --describe --group GROUP",
+                "kafka-run-class kafka.admin.DeleteTopicCommand --topic t | run kafka-topics.sh --delete --topic TOPIC",
+                "kafka-run-class kafka.admin.ShutdownBroker --broker 1 | run lograft broker drain ID",
+                "kafka-consumer-groups --list --state Stabel | Stabel is not one of",
+                "kafka-share-groups --list --state Stabel | Stabel is not one of",
             })
     void anUnsupportedOptionIsRefusedWithAdvice(String typed, String message) {
         List<String> words = words(typed);
@@ -275,6 +282,21 @@ class TranslatedKafkaCommandTest {
                         "--bootstrap-server is repeated; its last value counts");
         assertThat(notes("kafka-topics --list --bootstrap-server localhost:9092"))
                 .isEmpty();
+    }
+
+    @Test
+    void aNoteGivesTheRealReasonForIgnoringASetting() {
+        assertThat(
+                        notes(
+                                "kafka-console-producer --topic t --producer-property parse.key=true --producer-property lingr.ms=5"))
+                .containsExactly(
+                        "lingr.ms ignored: these commands have no such setting",
+                        "parse.key ignored: it is not a setting of the client; pass it with --property");
+        assertThat(
+                        notes(
+                                "kafka-reassign-partitions --generate --topics-to-move-json-file f --broker-list 1 --disable-rack-aware"))
+                .containsExactly(
+                        "--disable-rack-aware ignored: the plan always spreads replicas over the brokers' racks");
     }
 
     private static List<String> notes(String typed) {

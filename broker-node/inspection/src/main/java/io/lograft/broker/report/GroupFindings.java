@@ -40,6 +40,7 @@ final class GroupFindings {
         findings.addUnread();
         findings.addRebalance(before, passed);
         findings.addLost(starts);
+        findings.addBeyondEnd();
         findings.addBehind(before, passed);
         findings.addSilentLeaders();
         return findings.findings;
@@ -101,6 +102,24 @@ final class GroupFindings {
                             + " were deleted before it read them",
                     "keep records longer (retention.ms, retention.bytes), or read faster",
                     lost));
+        }
+    }
+
+    private void addBeyondEnd() {
+        List<Partition> ahead = now.partitions().stream()
+                .filter(partition -> partition.committed().orElse(0)
+                        > partition.highWatermark().orElse(Long.MAX_VALUE))
+                .toList();
+        if (!ahead.isEmpty()) {
+            List<String> places = ahead.stream()
+                    .map(partition -> partition.topicPartition() + " at offset "
+                            + partition.committed().getAsLong() + " (the end is "
+                            + partition.highWatermark().getAsLong() + ")")
+                    .toList();
+            findings.add(new Finding(
+                    "has committed beyond the end of the log in " + Amount.some(places),
+                    "it may skip the records up to that offset; if the next check says the same, stop its members, and move it with lograft group reset-offsets",
+                    ahead.stream().map(Partition::topicPartition).toList()));
         }
     }
 

@@ -57,6 +57,13 @@ class GroupFindingsTest {
     }
 
     @Test
+    void aCommitBeyondTheEndOfTheLogIsNamed() {
+        GroupDescription ahead = group("Stable", true, read(500, true));
+        assertThat(explained(ahead, ahead, 0))
+                .containsExactly("has committed beyond the end of the log in orders-0 at offset 500 (the end is 100)");
+    }
+
+    @Test
     void aMemberThatCommitsNothingIsNamed() {
         GroupDescription stuck = group("Stable", true, read(40, true));
         assertThat(explained(stuck, stuck, 0))
