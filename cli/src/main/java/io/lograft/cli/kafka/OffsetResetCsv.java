@@ -59,7 +59,7 @@ final class OffsetResetCsv {
                 }
             }
         }
-        if (rows.isEmpty() && groups.isEmpty()) {
+        if (rows.isEmpty()) {
             throw new KafkaToolUsageException(file + " has no offsets");
         }
         return List.copyOf(rows);

@@ -37,7 +37,8 @@ public final class SettingLimitChecker {
 
     /** Returns a refusal if a topic setting, as written by the user, has two meanings or exceeds a limit. */
     static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written, OnExcess onExcess) {
-        return refusalOfAmbiguous(SettingTable.ofTopics()::get, written).or(() -> refusal(ofTopic(written), onExcess));
+        return refusalOfAmbiguous(key -> SettingTable.ofTopics().get(key), written)
+                .or(() -> refusal(ofTopic(written), onExcess));
     }
 
     /** Returns a refusal if a broker or group setting has two meanings or exceeds a limit. */
