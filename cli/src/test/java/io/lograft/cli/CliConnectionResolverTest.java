@@ -23,13 +23,13 @@ class CliConnectionResolverTest {
                   |     |      |       |      |      | localhost:7400 |       |
                   |     |      |       |      | prod | prod:1         | /prod |
                   |     |      |       | /var | prod | prod:1         | /var  |
-                  | ''  |      |       | /var | prod | prod:1         |       |
+                  | ''  |      |       | /var | prod | prod:1         |       | --security ''
                   |     |      | var:1 |      | prod | var:1          |       |
             opt:1 |     |      |       |      | prod | opt:1          |       | --bootstrap opt:1
             opt:1 |     |      | var:1 | /var |      | opt:1          | /var  | --bootstrap opt:1
                   |     | open | var:1 | /var | prod | open:1         |       | --profile open
             opt:1 |     | prod | var:1 | /var |      | opt:1          | /prod | --profile prod --bootstrap opt:1
-                  | /o  | prod |       |      |      | prod:1         | /o    | --profile prod
+                  | /o  | prod |       |      |      | prod:1         | /o    | --profile prod --security /o
             """)
     void optionsComeBeforeVariablesAndTheProfileInUse(
             String bootstrap,

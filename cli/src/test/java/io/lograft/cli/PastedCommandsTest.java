@@ -4,15 +4,12 @@ import static io.lograft.model.ShellCommand.lograft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.text.TerminalEscaper;
-import io.lograft.cli.profile.ConnectionProfileStore;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -139,17 +136,5 @@ class PastedCommandsTest {
     @Test
     void aNameThatNoShellCanPassGivesNoCommand() {
         assertThat(lograft("group delete").argument("billing\0old").toString()).startsWith("# ");
-    }
-
-    @Test
-    void anAdvisedCommandHasTheCredentialsOfTheRunningOne() {
-        CliConnectionResolver connection = new CliConnectionResolver(
-                Optional.empty(),
-                Optional.of("my keys"),
-                Optional.empty(),
-                Map.of(),
-                new ConnectionProfileStore(Map.of())::read);
-
-        assertThat(connection.options()).isEqualTo(" --security 'my keys'");
     }
 }
