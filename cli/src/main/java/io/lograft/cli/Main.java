@@ -275,8 +275,9 @@ public final class Main implements Callable<Integer> {
         // "table" is a noun, and also a value of --output.
         commandLine.setAllowSubcommandsAsOptionParameters(true);
         // In --topic=-h, the value is no option, but picocli refuses it as if the two were separate words.
-        commandLine.setAllowOptionsAsOptionParameters(
-                Stream.of(args).anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
+        commandLine.setAllowOptionsAsOptionParameters(Stream.of(args)
+                .takeWhile(word -> !word.equals("--"))
+                .anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, Main::acks);
         return commandLine;
