@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -121,6 +122,19 @@ class MakeCachesTest {
 
         assertThat(run("--prepare").bothOrFail()).isEmpty();
         assertThat(directory.resolve("seconds")).hasContent("200");
+    }
+
+    /** Root makes the caches of the image and of the package, and a broker writes one of them. */
+    @Test
+    void otherUsersMayReadThem() throws Exception {
+        shell.run(Duration.ofMinutes(3), "bash", "-c", "umask 022; bin/lograft --prepare")
+                .orFail();
+
+        for (String cache : List.of("broker-25.0.3.aot", "command-25.0.3.aot")) {
+            assertThat(Files.getPosixFilePermissions(dist.resolve(cache)))
+                    .as(cache)
+                    .contains(PosixFilePermission.OTHERS_READ);
+        }
     }
 
     @Test
