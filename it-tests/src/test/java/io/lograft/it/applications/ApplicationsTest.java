@@ -125,8 +125,12 @@ class ApplicationsTest {
                 only.start();
             }
 
-            // A stage runs its function again for the records of the aborted transaction.
-            application.assertLedger(application.client.isWhole() && application.role != STAGE ? 0 : AT_RISK);
+            // A stage runs its function again for the records of the aborted transaction, and a poll loop gets its list
+            // again.
+            boolean isExact = application.client.isWhole()
+                    && application.role != STAGE
+                    && application.client != Client.SDK_POLL_LOOP;
+            application.assertLedger(isExact ? 0 : AT_RISK);
             assertThat(application.log()).contains("the database is down");
         });
     }
