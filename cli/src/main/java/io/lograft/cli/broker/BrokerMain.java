@@ -18,6 +18,7 @@ import io.lograft.broker.app.logging.StdoutFileRotator;
 import io.lograft.broker.app.member.RegistrationRefusedException;
 import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.broker.app.process.ThreadPoolSizing;
+import io.lograft.broker.cluster.OutdatedMetadataException;
 import io.lograft.broker.host.LastDirectoryFailedException;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.transport.NetworkTransport;
@@ -117,6 +118,10 @@ public final class BrokerMain {
     static int reportFatalError(Throwable broken, PrintStream err) {
         if (broken instanceof RegistrationRefusedException refused) {
             err.println("error: " + oneLine(refused.getMessage()));
+            return 1;
+        }
+        if (broken instanceof OutdatedMetadataException outdated) {
+            err.println("error: METADATA_OUTDATED: " + outdated.getMessage());
             return 1;
         }
         if (broken instanceof PortTakenException taken) {

@@ -104,8 +104,9 @@ class DamagedMetadataTest {
         brokers.kill(List.of(1, 2));
         ClusterProcesses.deleteTree(brokers.metadataDirectory(1));
         Files.move(old, brokers.metadataDirectory(1));
-        // The copy in the log directory would reveal the loss before voter 2 does.
+        // With these copies, the brokers would stop before the voters compare their metadata.
         Files.delete(brokers.logDirectory(1).resolve("metadata-copy"));
+        Files.delete(brokers.logDirectory(2).resolve("metadata-copy"));
 
         brokers.restart(List.of(1, 3));
         assertThat(operator.runs("topic list")).doesNotContain("forgotten");

@@ -124,12 +124,41 @@ class OperatorSlipsTest {
         startRight();
         operator.runs("topic create newer -p 1");
         operator.pipes("first\n", "produce newer");
-        accepted(() -> {});
 
-        accepted(() -> brokers.configure(1, logDirs(1), "metadata.dir=" + old));
+        // Each start moves the old quorum's index on, until it has passed that of the broker's copy.
+        brokers.stop(brokers.ids());
+        brokers.configure(1, logDirs(1), "metadata.dir=" + old);
+        for (int start = 0; start < 3; start++) {
+            awaitRefusal(brokers.ids(), "put the right directories back");
+        }
+        startRight();
 
         assertThat(operator.runs("consume newer --from-beginning --until-end").lines())
                 .containsExactly("first");
+    }
+
+    @Test
+    void aRecreatedTopicSurvivesAStartWithOldMetadataFromWhichTheClusterIsRecovered() throws IOException {
+        begin(one);
+        brokers.stop(brokers.ids());
+        Path metadata = brokers.metadataDirectory(1);
+        Path old = root.resolve("old");
+        Commands.run("cp", "-a", metadata.toString(), old.toString());
+        brokers.restart(brokers.ids());
+        operator.runs("topic delete " + TOPIC);
+        operator.runs("topic create " + TOPIC + " -p 1");
+        operator.pipes("second\n", "produce " + TOPIC);
+        brokers.stop(brokers.ids());
+        ClusterProcesses.deleteTree(metadata);
+        Files.move(old, metadata);
+
+        awaitRefusal(brokers.ids(), "lograft metadata recover");
+
+        operator.runs("metadata recover --execute", brokers.sets(1).toArray(String[]::new));
+        brokers.restart(brokers.ids());
+        operator.sees("metadata resume", "leaders were elected");
+        assertThat(operator.runs("consume " + TOPIC + " --from-beginning --until-end"))
+                .isEqualTo("second\n");
     }
 
     @Test

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.app.disk.DiskReserve;
 import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.host.DirectoryPlacementPolicy.Candidate;
+import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +64,23 @@ final class LockedLogDirectoriesTest {
             assertThat(storages.clusterId()).isEqualTo("cluster");
             assertThat(storages.registration().usable()).hasSize(2).doesNotHaveDuplicates();
         }
+    }
+
+    @Test
+    void aFolderWithoutItsJournalIsRefusedAlsoInADirectoryThatHasNeverHadALog() throws IOException {
+        try (LockedLogDirectories storages = open()) {
+            storages.opened()
+                    .getFirst()
+                    .directory()
+                    .createPartition(
+                            new TopicPartition("orders", 0), new TopicId(1, 1), FlushMode.COMMIT, LogConfig.DEFAULTS)
+                    .abandon();
+        }
+        Path moved = Files.move(a.resolve("orders-0"), b.resolve("orders-0"));
+        Files.createFile(moved.resolve("00000000000000000000.00000000000000aa.1.journaled"));
+
+        assertThatThrownBy(this::open)
+                .hasMessageContainingAll("orders-0", "00000000000000aa.journal", "move the folder back");
     }
 
     @Test

@@ -497,6 +497,11 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
             case OUT_OF_STEP ->
                 drop("its metadata does not follow this broker's at index "
                         + imageTracker.image().index());
+            case DIVERGED -> {
+                driver.on(new BrokerSessionEvent.Closed());
+                listener.diverged(
+                        new OutdatedMetadataException(imageTracker.image().index()));
+            }
             case MALFORMED -> drop("this build cannot read its metadata: " + imageTracker.fault());
         }
     }

@@ -33,6 +33,9 @@ public interface BrokerSessionListener {
     /** The broker must stop: its id is taken, it belongs to another cluster, or its successor has registered. */
     void refused(RemoteError error);
 
+    /** The broker must stop, because the quorum has gone back to older metadata. */
+    void diverged(OutdatedMetadataException cause);
+
     /** Called when an ISR proposal is refused. The partition's state follows in a metadata update. */
     default void proposalRefused(PartitionId partition, ErrorCode error, String message) {
         // Most listeners wait for the partition's next epoch anyway.

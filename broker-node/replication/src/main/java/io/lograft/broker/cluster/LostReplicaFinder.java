@@ -62,7 +62,7 @@ public final class LostReplicaFinder {
     /**
      * A usable log directory and its logs.
      *
-     * @param damaged the logs that are listed without a folder, that are refused, or that have been repaired
+     * @param damaged the logs that are listed without a folder, that are refused or set aside, or that have been repaired
      * @param unopened the logs whose folders are there, but that could not be opened
      * @param missingEnds how far each log that is listed without a folder had come by its last checkpoint
      * @param arrived the logs that an operator has put here

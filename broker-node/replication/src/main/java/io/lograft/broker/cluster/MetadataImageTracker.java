@@ -28,6 +28,8 @@ final class MetadataImageTracker {
         UNCHANGED,
         /** Changes are missing in between, or the controller is behind: the session must be reopened. */
         OUT_OF_STEP,
+        /** The controller lacks changes that this image has, and has made others in their place. */
+        DIVERGED,
         /** The message cannot be decoded; {@link #fault} has the reason. */
         MALFORMED
     }
@@ -99,15 +101,18 @@ final class MetadataImageTracker {
         if (!part.getLast()) {
             return Outcome.UNCHANGED;
         }
-        List<MetadataRecord> records = List.copyOf(parts);
+        ClusterImage whole = ClusterImage.empty().apply(part.getIndex(), List.copyOf(parts));
         parts.clear();
+        if (MetadataDivergence.between(image, whole).isPresent()) {
+            return Outcome.DIVERGED;
+        }
         if (part.getIndex() == image.index()) {
             return Outcome.UNCHANGED;
         }
         if (part.getIndex() < image.index()) {
             return Outcome.OUT_OF_STEP;
         }
-        publish(ClusterImage.empty().apply(part.getIndex(), records), Optional.empty());
+        publish(whole, Optional.empty());
         return Outcome.APPLIED;
     }
 

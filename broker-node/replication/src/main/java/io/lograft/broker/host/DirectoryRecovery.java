@@ -1,21 +1,30 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.host.repair.SetAsideLogPolicy;
+import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.runtime.JournalFlushBatcher;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +81,6 @@ final class DirectoryRecovery {
                             inactiveLogs.logWarnings();
                             // A former process may have left deleted logs.
                             purger.begin();
-                            deleteFormerJournalsSoon();
                             return found;
                         },
                         storage);
@@ -83,14 +91,60 @@ final class DirectoryRecovery {
             ReplicaAssignment place, ClusterImage image, RecoveredLogs found, LogConfig config) {
         return FileIoTask.supply(storage, () -> {
             storage.requireOpen();
-            List<InventoryEntry> logs = SetAsideLogKeeper.reclaim(
-                    directory, place, image, found.logs().keySet());
-            for (InventoryEntry log : logs) {
-                found.open(log, () -> directory.openReclaimed(log, config, clock.wallMs()));
-                log.id().map(found.logs()::get).ifPresent(opened -> inactiveLogs.add(opened.name(), opened));
+            List<TopicPartition> names = new ArrayList<>();
+            for (SetAsideLogs.Log log : listedAgain(place, image, found)) {
+                TopicPartition name = new TopicPartition(
+                        image.hostedTopic(log.id().topic()).orElseThrow().name(),
+                        log.id().partition());
+                if (directory.store().exists(log.folder().name()) && tryFree(name, image, found)) {
+                    InventoryEntry entry = directory.setAsideLogs().takeBack(log.folder(), name);
+                    LOG.info(
+                            "{}: the metadata lists the unclaimed log {}, so it is used again",
+                            name,
+                            log.folder().name());
+                    found.open(entry, () -> directory.openReclaimed(entry, config, clock.wallMs()));
+                    Optional.ofNullable(found.logs().get(log.id())).ifPresent(opened -> inactiveLogs.add(name, opened));
+                    names.add(name);
+                }
             }
-            return logs.stream().map(log -> log.folder().partition()).toList();
+            return names;
         });
+    }
+
+    /** The newest comes first, so it gets the name. */
+    private List<SetAsideLogs.Log> listedAgain(ReplicaAssignment place, ClusterImage image, RecoveredLogs found)
+            throws IOException {
+        Set<PartitionId> missing = directory.missingLogs().stream()
+                .flatMap(log -> log.id().stream())
+                .collect(Collectors.toSet());
+        return directory.setAsideLogs().known().stream()
+                .filter(log -> !found.logs().containsKey(log.id()))
+                .filter(log -> SetAsideLogPolicy.isClaimedAgain(log, image)
+                        || (SetAsideLogPolicy.isReliedOn(log, image, place) && !missing.contains(log.id())))
+                .sorted(Comparator.comparingLong(log -> -log.folder().number()))
+                .toList();
+    }
+
+    /** Returns true if the name is free. A log that the metadata does not list becomes unclaimed for that. */
+    private boolean tryFree(TopicPartition name, ClusterImage image, RecoveredLogs found) throws IOException {
+        Optional<PartitionId> unlisted = directory
+                .find(name)
+                .flatMap(InventoryEntry::id)
+                .filter(id -> image.hostedPartition(id).isEmpty());
+        if (unlisted.isPresent()) {
+            inactiveLogs.abandonIfOpen(name);
+            found.logs().remove(unlisted.get());
+            directory
+                    .setAsideLogs()
+                    .add(LogFolder.inUse(name), unlisted.get().topic(), LogFolder.State.UNCLAIMED, clock.wallMs())
+                    .ifPresent(kept -> LOG.warn(
+                            "{}: the metadata lists another log under this name; this one is kept in {}/{} for log.unclaimed.retention.ms",
+                            name,
+                            directory,
+                            kept.name()));
+            directory.writeRemovals();
+        }
+        return directory.find(name).isEmpty();
     }
 
     /** Throws while recovery may still change the folders of the directory. On the storage thread. */
@@ -100,7 +154,7 @@ final class DirectoryRecovery {
         }
     }
 
-    /** Deletes the journals of earlier processes in the background, unless a log still needs them. */
+    /** Deletes the journals of earlier processes in the background, unless a folder relies on them. See {@link UnconfirmedLogWatch}. */
     void deleteFormerJournalsSoon() {
         if (directory.hasFormerJournals()) {
             storage.unlessClosed(() -> recoveryThreads.execute(this::deleteFormerJournals));

@@ -130,7 +130,8 @@ final class InactiveLogs {
         }
     }
 
-    private void abandonIfOpen(TopicPartition name) {
+    /** Closes the log with this name without a flush, before its folder is deleted or set aside. */
+    void abandonIfOpen(TopicPartition name) {
         abandoned.remove(name);
         Optional.ofNullable(open.remove(name)).ifPresent(PartitionLog::abandon);
     }

@@ -131,7 +131,7 @@ public final class LogDirectoryRegistry {
     /** Returns the replicas that may lack records after this broker's startup. */
     public List<LostReplica> losses(ClusterImage image, BrokerId self, Map<DirectoryId, RecoveredLogs> found) {
         List<LostReplicaFinder.Directory> directories = usable().stream()
-                .map(host -> found.get(host.id()).inventory(host.storage(), image))
+                .map(host -> found.get(host.id()).inventory(host.storage(), image, self))
                 .toList();
         return LostReplicaFinder.find(image, self, directories, storages.isComplete());
     }

@@ -1,7 +1,9 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LogDirectoryControllerLink;
+import io.lograft.broker.cluster.MetadataDivergence;
 import io.lograft.broker.cluster.MetadataImageListener;
+import io.lograft.broker.cluster.OutdatedMetadataException;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.LogDirectory;
@@ -13,23 +15,25 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.ratis.MetadataRevision;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.FutureErrors;
 import io.lograft.proto.v1.LogsReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link MetadataCopyFile} of each log directory up to date. At startup it first compares the copies with the
- * quorum's metadata. A newer copy proves that the quorum has gone back, by a restore or by old copies of the voters' disks.
+ * quorum's metadata. After a restore, a newer copy is reported, and the operator decides. If the quorum has gone back
+ * without one, the broker pauses deletions for the others, and stops.
  *
  * <p>Owned by: metadata loop.
  */
@@ -41,31 +45,39 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
 
     private static final long RETRY_MS = 10_000;
 
+    /** Time for a heartbeat to tell the controller why this broker stops, and for the others to learn of the pause. */
+    private static final long STOP_DELAY_MS = 1_000;
+
     /** What a log directory had at startup. */
-    private record Found(Optional<MetadataRevision> copy, boolean hasUnknownLogs) {}
+    private record Found(Optional<MetadataRevision> copy, OptionalLong divergence, boolean hasUnknownLogs) {}
 
     private final LogDirectoryControllerLink controller;
     private final EventLoop loop;
     private final LogDirectoryRegistry hosts;
+    private final Consumer<OutdatedMetadataException> stop;
     /** Empty until the directories are read. */
     private Optional<List<Found>> found = Optional.empty();
 
     private boolean isWriting;
     private boolean isWriteDue;
 
-    public MetadataCopyKeeper(LogDirectoryControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts) {
+    public MetadataCopyKeeper(
+            LogDirectoryControllerLink controller,
+            EventLoop loop,
+            LogDirectoryRegistry hosts,
+            Consumer<OutdatedMetadataException> stop) {
         this.controller = controller;
         this.loop = loop;
         this.hosts = hosts;
+        this.stop = stop;
     }
 
     /**
-     * Reads the copies, once. Completes when the broker may use the metadata: either no copy is newer, or deletions are
-     * paused. The broker's image must have its new registration, so that it is not behind the quorum.
+     * Reads the copies, once. Completes if the broker may use the metadata, and never if it stops. The broker's image must have its new registration, so that it is not behind the quorum.
      */
     public CompletableFuture<Void> compare() {
         if (found.isPresent()) {
-            return pauseIfNewer();
+            return stopIfDiverged();
         }
         ClusterImage image = controller.image();
         List<Found> read = new CopyOnWriteArrayList<>();
@@ -73,12 +85,12 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
                 .thenComposeAsync(
                         done -> {
                             found = Optional.of(read);
-                            return pauseIfNewer();
+                            return stopIfDiverged();
                         },
                         loop);
     }
 
-    private static Found find(LockedLogDirectory storage, ClusterImage image) throws IOException {
+    private Found find(LockedLogDirectory storage, ClusterImage image) throws IOException {
         LogDirectory directory = storage.directory();
         Optional<ClusterImage> copy = MetadataCopyFile.read(directory.store())
                 .map(MetadataBackup::image)
@@ -93,7 +105,10 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
                         .anyMatch(id -> image.hostedPartition(id).isEmpty()
                                 && copy.flatMap(copied -> copied.hostedPartition(id))
                                         .isEmpty());
-        return new Found(copy.map(MetadataRevision::of), hasUnknownLogs);
+        OptionalLong divergence = copy.map(copied -> MetadataDivergence.ofCopy(
+                        copied, image, controller.registration().id()))
+                .orElse(OptionalLong.empty());
+        return new Found(copy.map(MetadataRevision::of), divergence, hasUnknownLogs);
     }
 
     private static boolean hasMoreThan(ClusterImage copy, ClusterImage image) {
@@ -102,37 +117,54 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
                         .anyMatch(topic -> image.hostedTopic(topic.id()).isEmpty());
     }
 
-    private CompletableFuture<Void> pauseIfNewer() {
-        ClusterImage image = controller.image();
-        boolean isAhead = copies().anyMatch(copy -> copy.index() > image.index());
-        if (isWriting || !isAhead || image.isUnconfirmed() || !hasNewerThan(MetadataRevision.of(image))) {
+    private CompletableFuture<Void> stopIfDiverged() {
+        if (!isDiverged()) {
             return beginWriting();
         }
-        LOG.error(
-                "the metadata quorum has gone back to index {}, so deletions are paused. The log directories keep the"
-                        + " newer metadata, in {} or {}",
-                image.index(),
-                MetadataCopyFile.NAME,
-                MetadataCopyFile.FORMER_NAME);
-        SortedMap<String, String> settings = MetadataRevision.of(image).asOutdated();
-        if (!image.supports(Feature.UNCONFIRMED_METADATA)) {
-            settings.remove(RetentionSettingTable.UNCONFIRMED_METADATA.key());
-        }
-        return image.supports(Feature.PAUSED_DELETIONS) ? pause(settings) : beginWriting();
+        OutdatedMetadataException cause = new OutdatedMetadataException(
+                copies().mapToLong(MetadataRevision::index).max().orElseThrow());
+        LOG.error("{}", cause.getMessage());
+        markDiverged().thenRun(() -> loop.schedule(STOP_DELAY_MS, () -> stop.accept(cause)));
+        return new CompletableFuture<>();
     }
 
-    private CompletableFuture<Void> pause(SortedMap<String, String> settings) {
+    /** Repeated starts replace the registrations that prove a divergence, so the metadata remembers it. */
+    private boolean isDiverged() {
+        Optional<Long> lastShared = MetadataRevision.divergedAfter(controller.image());
+        return !isWriting
+                && (divergence().isPresent()
+                        || lastShared
+                                .filter(index -> copies().anyMatch(copy -> copy.index() > index))
+                                .isPresent());
+    }
+
+    private OptionalLong divergence() {
+        return found.orElse(List.of()).stream()
+                .flatMapToLong(directory -> directory.divergence().stream())
+                .min();
+    }
+
+    private CompletableFuture<Void> markDiverged() {
+        ClusterImage image = controller.image();
+        OptionalLong divergence = divergence();
+        boolean isMarked = MetadataRevision.divergedAfter(image)
+                .filter(index -> index < divergence.orElse(Long.MAX_VALUE))
+                .isPresent();
+        if (isMarked || divergence.isEmpty() || !image.supports(Feature.UNCONFIRMED_METADATA)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        SortedMap<String, String> settings = MetadataRevision.of(image).asDivergedAfter(divergence.getAsLong() - 1);
         return controller
                 .submit(new MetadataCommand.AlterSettings(SettingsOwner.ALL_BROKERS, settings, new TreeSet<>(), false))
                 .thenComposeAsync(
                         reply -> {
                             if (reply.isOk()) {
-                                return beginWriting();
+                                return CompletableFuture.completedFuture(null);
                             }
                             LOG.warn("deletions are not paused yet: {}", reply.message());
                             CompletableFuture<Void> due = new CompletableFuture<>();
                             loop.schedule(DELAY_MS * 10, () -> due.complete(null));
-                            return due.thenCompose(nothing -> pause(settings));
+                            return due.thenCompose(nothing -> markDiverged());
                         },
                         loop);
     }
@@ -149,16 +181,12 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         return found.orElse(List.of()).stream().flatMap(directory -> directory.copy().stream());
     }
 
-    private boolean hasNewerThan(MetadataRevision revision) {
-        return copies().anyMatch(copy -> copy.isNewerThan(revision));
-    }
-
     /** Returns what the controller needs to confirm the metadata; empty if that is confirmed, or not compared yet. */
     public Optional<LogsReport> report() {
         return found.flatMap(directories -> MetadataRevision.unconfirmedIn(controller.image())
                 .map(unconfirmed -> LogsReport.newBuilder()
                         .setUnconfirmedIndex(unconfirmed.index())
-                        .setHasNewerMetadata(hasNewerThan(unconfirmed))
+                        .setHasNewerMetadata(isDiverged() || copies().anyMatch(copy -> copy.isNewerThan(unconfirmed)))
                         .setHasUnknownLogs(directories.stream().anyMatch(Found::hasUnknownLogs))
                         .build()));
     }

@@ -4,6 +4,7 @@ import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.InactiveReplicaFiles;
 import io.lograft.broker.host.life.InactiveReplicaFiles.Condition;
+import io.lograft.broker.host.repair.SetAsideLogPolicy;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.PartitionLog;
@@ -11,7 +12,9 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -114,7 +117,7 @@ public record RecoveredLogs(
     }
 
     /** Summarizes the directory for the search for lost replicas. */
-    LostReplicaFinder.Directory inventory(LockedLogDirectory storage, ClusterImage image) {
+    LostReplicaFinder.Directory inventory(LockedLogDirectory storage, ClusterImage image, BrokerId self) {
         Map<PartitionId, LostReplicaFinder.LogState> states = new HashMap<>();
         logs.forEach((id, log) -> states.put(id, LostReplicaFinder.LogState.of(log)));
         states.putAll(copies);
@@ -130,6 +133,11 @@ public record RecoveredLogs(
                 found.id().ifPresent(damaged::add);
             }
         });
+        // A log that is set aside has had records, so its replica is not a new one.
+        ReplicaAssignment place = new ReplicaAssignment(self, storage.directoryId());
+        storage.directory().setAsideLogs().known().stream()
+                .filter(log -> !states.containsKey(log.id()) && SetAsideLogPolicy.isReliedOn(log, image, place))
+                .forEach(log -> damaged.add(log.id()));
         Set<PartitionId> unopened = new HashSet<>();
         files.values()
                 .forEach(found -> found.id().filter(id -> !logs.containsKey(id)).ifPresent(unopened::add));

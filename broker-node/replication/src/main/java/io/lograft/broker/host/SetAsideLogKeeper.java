@@ -9,12 +9,9 @@ import io.lograft.broker.host.repair.SetAsideLogReview;
 import io.lograft.broker.host.repair.SetAsideLogReview.Finding;
 import io.lograft.broker.host.repair.SetAsideLogReview.Refill;
 import io.lograft.broker.log.LogFolder;
-import io.lograft.broker.log.directory.InventoryEntry;
-import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -23,8 +20,6 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,7 +28,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,38 +172,6 @@ final class SetAsideLogKeeper {
     }
 
     // ---- the end of a log
-
-    /**
-     * Takes back the unclaimed logs that the metadata lists again, the newest first, and returns their entries. A log stays
-     * where it is if the directory has another of its partition or name. Runs on the storage thread.
-     */
-    static List<InventoryEntry> reclaim(
-            LogDirectory directory, ReplicaAssignment place, ClusterImage image, Set<PartitionId> inUse)
-            throws IOException {
-        Set<PartitionId> missing = directory.missingLogs().stream()
-                .flatMap(log -> log.id().stream())
-                .collect(Collectors.toSet());
-        List<InventoryEntry> reclaimed = new ArrayList<>();
-        for (SetAsideLogs.Log log : directory.setAsideLogs().known().stream()
-                .filter(log -> !inUse.contains(log.id()))
-                .filter(log -> SetAsideLogPolicy.isClaimedAgain(log, image)
-                        || (SetAsideLogPolicy.isReliedOn(log, image, place) && !missing.contains(log.id())))
-                .sorted(Comparator.comparingLong(log -> -log.folder().number()))
-                .toList()) {
-            TopicPartition name = new TopicPartition(
-                    image.hostedTopic(log.id().topic()).orElseThrow().name(),
-                    log.id().partition());
-            if (directory.store().exists(log.folder().name())
-                    && directory.find(name).isEmpty()) {
-                reclaimed.add(directory.setAsideLogs().takeBack(log.folder(), name));
-                LOG.info(
-                        "{}: the metadata lists the unclaimed log {}, so it is used again",
-                        name,
-                        log.folder().name());
-            }
-        }
-        return reclaimed;
-    }
 
     /** Deletes the logs of a topic whose removal the broker has seen, also those that are just being set aside. */
     void topicRemoved(TopicId topic) {

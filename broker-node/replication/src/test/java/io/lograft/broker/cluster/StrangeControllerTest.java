@@ -111,6 +111,11 @@ final class StrangeControllerTest {
                     public void clockReceived(long controllerWallMs, long agreedWallMs) {}
 
                     @Override
+                    public void diverged(OutdatedMetadataException cause) {
+                        fatal.add(cause);
+                    }
+
+                    @Override
                     public void refused(io.lograft.wire.RemoteError error) {
                         fatal.add(new AssertionError(error.toString()));
                     }

@@ -339,6 +339,11 @@ final class TestCluster implements AutoCloseable {
         }
 
         @Override
+        public void diverged(OutdatedMetadataException cause) {
+            events.add("diverged: " + cause.getMessage());
+        }
+
+        @Override
         public void refused(RemoteError error) {
             events.add("refused " + error.code() + ": " + error.message());
         }

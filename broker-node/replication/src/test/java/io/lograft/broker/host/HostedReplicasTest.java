@@ -567,6 +567,40 @@ final class HostedReplicasTest {
         assertThat(folders()).singleElement().asString().endsWith("-unclaimed");
     }
 
+    @Test
+    void aLogThatTheOldMetadataHasCreatedGivesItsNameBack() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        ClusterImage right = broker.image;
+        deleteInMetadata();
+        broker.start();
+        admitWithoutReplicas();
+        broker.configure(NEW);
+        broker.image = right;
+
+        startAndReclaim();
+        broker.configure(OLD);
+
+        assertRuns(OLD, 2);
+        assertThat(folders())
+                .hasSize(2)
+                .anyMatch(name -> name.matches(".*" + NEW.id().topic() + ".*-unclaimed"));
+    }
+
+    @Test
+    void anUnclaimedLogThatCannotComeBackIsMissingAndNotNew() throws IOException {
+        placeInMetadata(List.of(1), List.of(1));
+        ClusterImage right = broker.image;
+        deleteInMetadata();
+        broker.start();
+        admitWithoutReplicas();
+        broker.image = right;
+        broker.start();
+
+        assertThat(broker.hosts.losses(
+                        right, HostFixture.SELF, broker.replicas.recovered().resultNow()))
+                .containsExactly(MISSING);
+    }
+
     private void unclaimThenStartWith(List<Integer> isr) throws IOException {
         placeInMetadata(List.of(1, 2), isr);
         ClusterImage right = broker.image;
@@ -574,6 +608,10 @@ final class HostedReplicasTest {
         broker.start();
         admitWithoutReplicas();
         broker.image = right;
+        startAndReclaim();
+    }
+
+    private void startAndReclaim() throws IOException {
         broker.start();
         broker.replicas.reclaim(broker.replicas.recovered().resultNow(), LogConfig.DEFAULTS);
         broker.pass(0);

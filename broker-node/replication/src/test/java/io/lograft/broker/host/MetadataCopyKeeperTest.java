@@ -38,23 +38,28 @@ final class MetadataCopyKeeperTest {
     private final HostFixture broker = new HostFixture();
     private MetadataCopyKeeper keeper;
     private int topicCount;
+    private int incarnationCount;
 
     @BeforeEach
     void formCluster() {
         Founding.commands("cluster").forEach(broker::carryOut);
+        register();
+        broker.carryOut(new MetadataCommand.UnfenceBroker(broker.registeredSelf(), List.of()));
+    }
+
+    private void register() {
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
-                new UUID(1, 1),
+                new UUID(1, ++incarnationCount),
                 "cluster",
                 new BrokerAddress("host", 1, ""),
                 List.of(broker.first.id, broker.second.id),
                 true));
-        broker.carryOut(new MetadataCommand.UnfenceBroker(broker.registeredSelf(), List.of()));
     }
 
     private CompletableFuture<Void> start() throws IOException {
         broker.start();
-        keeper = new MetadataCopyKeeper(broker, broker.metadataLoop, broker.hosts);
+        keeper = new MetadataCopyKeeper(broker, broker.metadataLoop, broker.hosts, broker.fatal::add);
         CompletableFuture<Void> compared = keeper.compare();
         broker.pass(1_000);
         return compared;
@@ -182,19 +187,45 @@ final class MetadataCopyKeeperTest {
     }
 
     @Test
-    void theBrokerWaitsForAPauseIfTheQuorumHasGoneBack() throws IOException {
+    void theBrokerPausesDeletionsAndStopsIfTheQuorumHasGoneBack() throws IOException {
+        CompletableFuture<Void> compared = startWithOldMetadata();
+        assertThat(broker.fatal).as("before the pause").isEmpty();
+
+        broker.carryOut(broker.submitted.getFirst());
+        broker.pass(3_000);
+
+        assertThat(compared).isNotDone();
+        assertThat(broker.image.areDeletionsPaused()).isTrue();
+        assertThat(keeper.report().orElseThrow().getHasNewerMetadata()).isTrue();
+        assertThat(broker.fatal).singleElement().asString().contains("lograft metadata recover");
+        assertThat(copyIn(broker.first).topic("topic1")).isPresent();
+    }
+
+    @Test
+    void itStopsAgainWhenItsRegistrationsHavePassedTheIndexOfItsCopy() throws IOException {
+        startWithOldMetadata();
+        broker.carryOut(broker.submitted.getFirst());
+        register();
+        assertThat(broker.registeredSelf().epoch())
+                .isGreaterThan(copyIn(broker.first).index());
+
+        CompletableFuture<Void> compared = start();
+        broker.pass(1_000);
+
+        assertThat(compared).isNotDone();
+        assertThat(broker.fatal).hasSize(1);
+        assertThat(MetadataRevision.of(copyIn(broker.first)).isNewerThan(MetadataRevision.of(broker.image)))
+                .as("metadata recover takes the copy")
+                .isTrue();
+    }
+
+    private CompletableFuture<Void> startWithOldMetadata() throws IOException {
         start();
         ClusterImage old = broker.image;
         createTopic();
         broker.pass(1_000);
         broker.image = old;
-
-        CompletableFuture<Void> compared = start();
-
-        assertThat(compared).isNotDone();
-        assertThat(copyIn(broker.first).topic("topic1")).isPresent();
-        broker.carryOut(broker.submitted.getFirst());
-        assertThat(broker.image.isUnconfirmed()).isTrue();
-        assertThat(keeper.report().orElseThrow().getHasNewerMetadata()).isTrue();
+        register();
+        return start();
     }
 }

@@ -70,6 +70,14 @@ public final class SimQuorum {
         return image;
     }
 
+    /** Replaces the metadata of all voters, which must be stopped. Later commands get the indexes that follow it. */
+    public void replaceMetadata(ClusterImage other) {
+        depose();
+        uncommitted.clear();
+        image = other;
+        lastIndex = other.index();
+    }
+
     // ---- elections
 
     private void check() {

@@ -221,7 +221,7 @@ public final class BrokerReplicationStack {
         followers.verifyBy(repairs::verify);
         replicas.repairBy(repairs);
         ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults());
-        metadataCopies = new MetadataCopyKeeper(session, loop, hosts);
+        metadataCopies = new MetadataCopyKeeper(session, loop, hosts, relay::diverged);
         session.addListener(metadataCopies);
         session.reportLogsFrom(metadataCopies::report);
         startup = new BrokerStartup(

@@ -1,6 +1,7 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.cluster.BrokerSessionListener;
+import io.lograft.broker.cluster.OutdatedMetadataException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.metadata.ratis.VoterSet;
@@ -80,6 +81,12 @@ final class BrokerSessionEventDispatcher implements BrokerSessionListener {
     @Override
     public void proposalRefused(PartitionId partition, ErrorCode error, String message) {
         LOG.info("{}: the proposed ISR was refused: {}: {}", startup.nameOf(partition), error, message);
+    }
+
+    @Override
+    public void diverged(OutdatedMetadataException cause) {
+        readiness.broken(cause.getMessage());
+        fatal.accept(cause);
     }
 
     @Override

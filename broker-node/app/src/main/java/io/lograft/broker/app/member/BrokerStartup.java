@@ -9,9 +9,9 @@ import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LogDirectoryRegistry;
 import io.lograft.broker.host.LogDirectoryStatusReporter;
 import io.lograft.broker.host.MetadataCopyKeeper;
-import io.lograft.broker.host.MissingLogWatch;
 import io.lograft.broker.host.RecoveredLogs;
 import io.lograft.broker.host.UnclaimedLogPreserver;
+import io.lograft.broker.host.UnconfirmedLogWatch;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.buffer.WriteBufferConfig;
@@ -63,7 +63,7 @@ final class BrokerStartup implements MetadataImageListener {
     private final FollowerToLeaderStreams leaders;
     private final MetadataCopyKeeper metadataCopies;
     private final BrokerReadiness readiness;
-    private final MissingLogWatch missingLogs;
+    private final UnconfirmedLogWatch unconfirmedLogs;
     /** The sizes for each log directory. */
     private final WriteBufferConfig writeBuffers;
 
@@ -100,7 +100,7 @@ final class BrokerStartup implements MetadataImageListener {
         this.leaders = parts.leaders();
         this.metadataCopies = parts.metadataCopies();
         this.readiness = readiness;
-        this.missingLogs = new MissingLogWatch(self, hosts);
+        this.unconfirmedLogs = new UnconfirmedLogWatch(self, hosts);
     }
 
     /**
@@ -155,7 +155,7 @@ final class BrokerStartup implements MetadataImageListener {
     }
 
     private void compareMetadata(long epoch, Map<DirectoryId, RecoveredLogs> result) {
-        missingLogs.recovered(result);
+        unconfirmedLogs.recovered(result);
         metadataCopies
                 .compare()
                 .thenCompose(compared -> replicas.reclaim(result, logConfig))
@@ -279,7 +279,7 @@ final class BrokerStartup implements MetadataImageListener {
             hosts.onEach(storage -> storage.recordUnfenced(session.clusterId(), epoch));
         }
         if (unfencedEpoch >= 0) {
-            missingLogs.imageChanged(image);
+            unconfirmedLogs.imageChanged(image);
         }
         allowFormat(image, Feature.LOG_INVENTORY, LogDirectory::allowInventoryFile);
         allowFormat(image, Feature.INVENTORY_CHANGES, LogDirectory::allowInventoryChanges);

@@ -143,6 +143,8 @@ public enum Invariant {
     LAST_COPY_KEPT,
     /** Once an operator's slip is taken back, all replicas return by themselves, with every acknowledged record. */
     SLIP_COSTS_NOTHING,
+    /** A start that finds a log missing or refused, or the metadata too old, keeps all that the right start needs. */
+    UNCONFIRMED_START_CHANGES_NOTHING,
     /** Each record with an intact copy is read again without an operator, and all replicas become whole. */
     DAMAGE_HEALS,
     /** A reader passes a damaged record only after an operator has given up that very record. */

@@ -399,13 +399,11 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Deletes the journals of crashed processes, once all logs have been opened. One stays if a log that could not be
-     * opened relies on it, and all stay while a log is missing. Any thread. Costs an fsync for each partition.
+     * Deletes the journals of crashed processes, once no folder that needs them can come back. One stays if a log that
+     * could not be opened relies on it. Any thread. Costs an fsync for each partition.
      */
     public void deleteFormerJournals() throws IOException {
-        if (missingLogs().isEmpty()) {
-            journals.deleteFormer(partitionDirectories());
-        }
+        journals.deleteFormer(partitionDirectories());
     }
 
     /** Returns true if this directory already contained a write-ahead journal when it was opened. */

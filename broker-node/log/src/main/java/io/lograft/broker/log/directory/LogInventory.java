@@ -187,7 +187,7 @@ final class LogInventory {
     /** Returns the logs in use to which the inventory has given no checkpoints, unless the inventory itself was lost. */
     synchronized List<InventoryEntry> unlistedLogs() throws IOException {
         return entries(LogFolder.State.IN_USE).stream()
-                .filter(log -> isIntact && log.isUnlisted())
+                .filter(log -> (isIntact || !meta.hasInventory()) && log.isUnlisted())
                 .toList();
     }
 

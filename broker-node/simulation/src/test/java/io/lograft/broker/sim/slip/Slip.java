@@ -27,7 +27,11 @@ enum Slip {
     /** The folders of two partitions of one topic change places. */
     SWAPPED_PARTITIONS,
     /** The folders of two topics change places. */
-    SWAPPED_TOPICS;
+    SWAPPED_TOPICS,
+    /** Each broker's folder of one partition is moved to the partition's next broker. */
+    EXCHANGED_FOLDERS,
+    /** An old copy stands in for the {@code metadata.dir} of all voters. It has a former topic of a name that is in use. */
+    OLD_METADATA;
 
     /**
      * Returns true if the broker refills replicas in a directory that taking the slip back removes. Records that only such
@@ -35,6 +39,11 @@ enum Slip {
      */
     boolean writesElsewhere() {
         return this == MISTYPED_DIRECTORY || this == MISTYPED_HOME || this == OLD_COPY || this == OLD_FOLDER;
+    }
+
+    /** Returns true if the slip touches the files of several brokers, so that all are stopped for it. */
+    boolean spansBrokers() {
+        return this == FOLDER_AT_OTHER_BROKER || this == EXCHANGED_FOLDERS || this == OLD_METADATA;
     }
 
     /** Returns true if the broker needs no operator to take it back. */

@@ -39,7 +39,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A cluster with three log directories for each broker, and topics with one to three replicas, which are written all the time. */
 final class SlipCluster implements SimTenant {
@@ -58,6 +61,10 @@ final class SlipCluster implements SimTenant {
     private boolean isWriting = true;
     private boolean allowsUncleanElections;
     private int recordCount;
+    private ClusterImage oldMetadata;
+
+    /** The partitions that have had a leader since the slip. */
+    private final Set<PartitionId> led = new TreeSet<>();
 
     SlipCluster(SimWorld world) {
         this.world = world;
@@ -73,30 +80,46 @@ final class SlipCluster implements SimTenant {
     /** Starts the brokers, creates the topics, and begins to write. */
     void begin(FlushMode mode) {
         machines.start();
-        for (int replicas = 1; replicas <= TOPICS.size(); replicas++) {
+        for (int replicas = TOPICS.size(); replicas >= 1; replicas--) {
+            if (replicas == 1) {
+                saveMetadataWithFormerTopic(mode);
+            }
             TopicId id = new TopicId(1, replicas);
-            MetadataCommand create = new MetadataCommand.CreateTopic(
-                    id,
-                    TOPICS.get(replicas - 1),
-                    PARTITIONS,
-                    replicas,
-                    new TreeMap<>(Map.of(
-                            "retention.ms",
-                            "-1",
-                            "retention.bytes",
-                            "-1",
-                            "flush.mode",
-                            DurabilityDefaults.text(mode))),
-                    new TopicDefaults(1, replicas, 2, mode),
-                    world.between(0, 1_000),
-                    false,
-                    false);
-            machines.await("the topic", () -> administer(create));
+            create(id, replicas, mode);
             for (int number = 0; number < PARTITIONS; number++) {
                 acknowledged.put(new PartitionId(id, number), new TreeMap<>());
             }
         }
         write();
+    }
+
+    private void saveMetadataWithFormerTopic(FlushMode mode) {
+        TopicId former = new TopicId(2, 1);
+        create(former, 1, mode);
+        world.runUntil(world.nowMs() + world.between(0, 500));
+        oldMetadata = machines.quorum().image();
+        machines.await(
+                "the deletion",
+                () -> administer(new MetadataCommand.DeleteTopic(TOPICS.getFirst(), Optional.of(former))));
+    }
+
+    ClusterImage oldMetadata() {
+        return oldMetadata;
+    }
+
+    private void create(TopicId id, int replicas, FlushMode mode) {
+        MetadataCommand create = new MetadataCommand.CreateTopic(
+                id,
+                TOPICS.get(replicas - 1),
+                PARTITIONS,
+                replicas,
+                new TreeMap<>(Map.of(
+                        "retention.ms", "-1", "retention.bytes", "-1", "flush.mode", DurabilityDefaults.text(mode))),
+                new TopicDefaults(1, replicas, 2, mode),
+                world.between(0, 1_000),
+                false,
+                false);
+        machines.await("the topic", () -> administer(create));
     }
 
     private boolean administer(MetadataCommand command) {
@@ -108,12 +131,14 @@ final class SlipCluster implements SimTenant {
 
     private void write() {
         world.after(world.between(20, 120), this::write);
+        noteLeaders();
         PartitionId partition = anyOf(partitions());
-        String value = "record " + recordCount++;
+        String value = valueOf(recordCount++);
         BatchBuilder builder = new BatchBuilder(1 << 10);
         builder.append(1_000, null, value.getBytes(StandardCharsets.UTF_8));
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
-        replica(image(partition).leader(), partition)
+        machines.partitionImage(partition)
+                .flatMap(known -> replica(known.leader(), partition))
                 .filter(leader -> isWriting)
                 .ifPresent(leader -> leader.produce(new ProduceBatchRequest(
                         batch,
@@ -128,6 +153,21 @@ final class SlipCluster implements SimTenant {
                             }
                         },
                         () -> {})));
+    }
+
+    private static String valueOf(int record) {
+        return "record " + record + ";";
+    }
+
+    /** Returns the values of all records that were sent so far. */
+    Set<String> written() {
+        return IntStream.range(0, recordCount).mapToObj(SlipCluster::valueOf).collect(Collectors.toSet());
+    }
+
+    Set<String> acknowledgedValues() {
+        return acknowledged.values().stream()
+                .flatMap(records -> records.values().stream())
+                .collect(Collectors.toSet());
     }
 
     void stopWriting() {
@@ -212,11 +252,34 @@ final class SlipCluster implements SimTenant {
 
     @Override
     public void metadataChanged(ClusterImage before, ClusterImage now) {
-        for (PartitionId partition : allowsUncleanElections ? List.<PartitionId>of() : partitions()) {
-            if (now.hostedPartition(partition).orElseThrow().lastUncleanEpoch() >= 0) {
+        for (PartitionId partition : partitions()) {
+            Optional<PartitionImage> state = now.hostedPartition(partition);
+            if (!allowsUncleanElections
+                    && state.filter(known -> known.lastUncleanEpoch() >= 0).isPresent()) {
                 throw Invariant.P6.broken(nameOf(partition) + " has an unclean leader without an operator");
             }
         }
+    }
+
+    /** Begins to record which partitions a replica leads. */
+    void slipMade() {
+        led.clear();
+    }
+
+    boolean wasLedSinceSlip(PartitionId partition) {
+        return led.contains(partition);
+    }
+
+    boolean wasLedSinceSlip(String name) {
+        return wasLedSinceSlip(idOf(name));
+    }
+
+    private void noteLeaders() {
+        partitions().stream()
+                .filter(partition -> machines.partitionImage(partition)
+                        .flatMap(known -> replica(known.leader(), partition))
+                        .isPresent())
+                .forEach(led::add);
     }
 
     // ---- parts
@@ -260,13 +323,17 @@ final class SlipCluster implements SimTenant {
     }
 
     List<SimMachine> withoutReplicaOf(String name) {
-        PartitionImage image = image(partitions().stream()
-                .filter(partition -> nameOf(partition).equals(name))
-                .findFirst()
-                .orElseThrow());
+        PartitionImage image = image(idOf(name));
         return machines.machines().stream()
                 .filter(machine -> !image.isReplica(new BrokerId(machine.id())))
                 .toList();
+    }
+
+    private PartitionId idOf(String name) {
+        return partitions().stream()
+                .filter(partition -> nameOf(partition).equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     PartitionImage image(PartitionId partition) {

@@ -5,6 +5,8 @@ import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.sim.SimDisk;
 import io.lograft.broker.sim.SimMachine;
+import io.lograft.broker.sim.SimQuorum;
+import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +77,8 @@ final class SlipOperator {
             case COPY_UNDER_OTHER_NAME -> copyAndDelete(folder, new Folder(folder.disk(), "old-" + partition));
             case SWAPPED_PARTITIONS -> swapAndBack(folder, SlipCluster.siblingOf(partition));
             case SWAPPED_TOPICS -> swapAndBack(folder, SlipCluster.cousinOf(partition));
+            case EXCHANGED_FOLDERS -> exchangeAndBack(partition);
+            case OLD_METADATA -> useOldMetadata();
         }
     }
 
@@ -148,6 +152,32 @@ final class SlipOperator {
             waysBack.add(() ->
                     swap(find(one.name()).orElseThrow(), find(otherPartition).orElseThrow()));
         }
+    }
+
+    /** Rotates the folders among the partition's brokers. They stay where they are once the partition has a leader. */
+    private void exchangeAndBack(String partition) throws IOException {
+        List<Folder> folders = cluster.machines().machines().stream()
+                .flatMap(each -> new SlipOperator(cluster, each).find(partition).stream())
+                .toList();
+        rotate(folders);
+        waysBack.add(() -> {
+            if (!cluster.wasLedSinceSlip(partition)) {
+                rotate(folders.reversed());
+            }
+        });
+    }
+
+    private void rotate(List<Folder> folders) throws IOException {
+        for (int next = 1; next < folders.size(); next++) {
+            swap(folders.get(next - 1), folders.get(next));
+        }
+    }
+
+    private void useOldMetadata() {
+        SimQuorum quorum = cluster.machines().quorum();
+        ClusterImage right = quorum.image();
+        quorum.replaceMetadata(cluster.oldMetadata());
+        waysBack.add(() -> quorum.replaceMetadata(right));
     }
 
     private void swap(Folder one, Folder other) throws IOException {

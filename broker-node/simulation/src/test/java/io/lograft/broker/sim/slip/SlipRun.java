@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
  * One run of the rule that a slip which is taken back costs nothing. An operator stops one broker or all of them under
  * load, in any way, makes the slip, and starts them. Time passes, in which unclaimed logs expire, and brokers may crash.
+ * The files of each partition that has got no leader are then compared with those before the start.
  * Once the slip is taken back, all replicas must return without an operator, with every acknowledged record.
  */
 final class SlipRun {
@@ -94,7 +96,7 @@ final class SlipRun {
         pass(world.between(1_000, 7_000));
         PartitionId partition = cluster.anyOf(cluster.partitions());
         String name = SlipCluster.nameOf(partition);
-        List<SimMachine> slipping = world.chance(0.7)
+        List<SimMachine> slipping = slip != Slip.EXCHANGED_FOLDERS && slip != Slip.OLD_METADATA && world.chance(0.7)
                 ? machines()
                 : List.of(cluster.machines()
                         .machine(cluster.anyOf(cluster.image(partition).replicaIds())
@@ -109,16 +111,24 @@ final class SlipRun {
             awaitWhole();
             pass(2_000);
         }
-        stopped = slip == Slip.FOLDER_AT_OTHER_BROKER ? machines() : slipping;
+        stopped = slip.spansBrokers() ? machines() : slipping;
         stop(stopped, anyStop());
         for (SlipOperator operator : operators) {
             operator.make(slip, name);
         }
+        FilesBeforeStart files = new FilesBeforeStart(machines());
+        Set<String> written = cluster.written();
+        cluster.slipMade();
         start();
         pass(world.between(8_000, 15_000));
         if (!slip.writesElsewhere() && world.chance(0.4)) {
             crashAny();
             pass(world.between(0, 8_000));
+        }
+        files.requireKept(
+                id -> cluster.partitions().contains(id) && !cluster.wasLedSinceSlip(id), cluster.acknowledgedValues());
+        if (slip == Slip.OLD_METADATA) {
+            files.requireSameLogs(written);
         }
         return operators;
     }

@@ -1,0 +1,44 @@
+package io.lograft.broker.cluster;
+
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+
+/**
+ * Proves that the quorum lacks changes which it once committed, as after a start with old copies of the voters' disks.
+ * Pure.
+ *
+ * <p>A comparison of indexes would not do, because the old quorum soon reaches them again. But a broker's epoch is the
+ * index of its registration, and each start registers with a random incarnation. So two images come from different Raft
+ * logs if one has a registration that the other has passed without it. A restore is no such case, because its index and its
+ * epochs exceed all earlier ones.
+ */
+public final class MetadataDivergence {
+    private MetadataDivergence() {}
+
+    /** Returns the first index at which the Raft logs of these images are known to differ. Either may be the older one. */
+    public static OptionalLong between(ClusterImage one, ClusterImage other) {
+        return LongStream.concat(registrationsLacking(one, other), registrationsLacking(other, one))
+                .min();
+    }
+
+    /** Like {@link #between}, for a copy that was written before this broker made its registration in the quorum's image. */
+    public static OptionalLong ofCopy(ClusterImage copy, ClusterImage quorum, BrokerId self) {
+        LongStream own = quorum.broker(self).stream().mapToLong(BrokerImage::epoch);
+        return LongStream.concat(own.filter(epoch -> epoch <= copy.index()), between(copy, quorum).stream())
+                .min();
+    }
+
+    private static LongStream registrationsLacking(ClusterImage lacking, ClusterImage having) {
+        return having.brokers().values().stream()
+                .filter(registered -> registered.epoch() <= lacking.index())
+                .filter(registered -> lacking.broker(registered.id())
+                        .filter(known -> known.epoch() < registered.epoch()
+                                || (known.epoch() == registered.epoch()
+                                        && !known.incarnation().equals(registered.incarnation())))
+                        .isPresent())
+                .mapToLong(BrokerImage::epoch);
+    }
+}
