@@ -104,7 +104,7 @@ class DamagedMetadataTest {
         brokers.kill(List.of(1, 2));
         ClusterProcesses.deleteTree(brokers.metadataDirectory(1));
         Files.move(old, brokers.metadataDirectory(1));
-        // With these copies, the brokers would stop before the voters compare their metadata.
+        // With these copies, the brokers would stop before the voters have compared their metadata.
         Files.delete(brokers.logDirectory(1).resolve("metadata-copy"));
         Files.delete(brokers.logDirectory(2).resolve("metadata-copy"));
 

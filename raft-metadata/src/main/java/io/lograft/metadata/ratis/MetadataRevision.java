@@ -24,9 +24,7 @@ import java.util.regex.Pattern;
 public record MetadataRevision(long index, long hash) {
     private static final String KEY = RetentionSettingTable.UNCONFIRMED_METADATA.key();
     private static final String OUTDATED = ":outdated";
-    private static final String DIVERGED = ":diverged" + OUTDATED;
-    private static final Pattern TEXT =
-            Pattern.compile("(\\d{1,18}):([0-9a-f]{16})(" + DIVERGED + "|" + OUTDATED + ")?");
+    private static final Pattern TEXT = Pattern.compile("(\\d{1,18}):([0-9a-f]{16})(" + OUTDATED + ")?");
 
     /** Returns the revision of an image. Unless that is unconfirmed, it takes time in proportion to the image. */
     public static MetadataRevision of(ClusterImage image) {
@@ -74,21 +72,6 @@ public record MetadataRevision(long index, long hash) {
     public SortedMap<String, String> asOutdated() {
         SortedMap<String, String> settings = asUnconfirmed();
         settings.merge(KEY, OUTDATED, String::concat);
-        return settings;
-    }
-
-    /** Returns the last index that the metadata may share with a broker's copy, if it has gone back without a restore. */
-    public static Optional<Long> divergedAfter(ClusterImage image) {
-        return unconfirmedIn(image)
-                .filter(any ->
-                        image.settings(SettingsOwner.ALL_BROKERS).get(KEY).endsWith(DIVERGED))
-                .map(MetadataRevision::index);
-    }
-
-    /** Returns the settings of {@link #asOutdated}, for metadata that has {@link #divergedAfter} this index. */
-    public SortedMap<String, String> asDivergedAfter(long lastSharedIndex) {
-        SortedMap<String, String> settings = new MetadataRevision(lastSharedIndex, hash).asUnconfirmed();
-        settings.merge(KEY, DIVERGED, String::concat);
         return settings;
     }
 

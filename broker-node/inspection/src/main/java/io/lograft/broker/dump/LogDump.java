@@ -127,6 +127,7 @@ public final class LogDump {
                                 ".remote-storage",
                                 "metadata-copy",
                                 "metadata-copy.former",
+                                "metadata-copy.refused",
                                 "repaired-logs",
                                 WriteBufferPool.MARKER,
                                 "scrub-checkpoint")

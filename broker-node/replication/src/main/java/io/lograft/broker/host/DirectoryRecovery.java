@@ -125,12 +125,15 @@ final class DirectoryRecovery {
                 .toList();
     }
 
-    /** Returns true if the name is free. A log that the metadata does not list becomes unclaimed for that. */
+    /**
+     * Returns true if the name is free. A log that the metadata does not list becomes unclaimed for that, unless deletions
+     * are paused: restored metadata may be the one that is wrong, and an import looks for the log under its name.
+     */
     private boolean tryFree(TopicPartition name, ClusterImage image, RecoveredLogs found) throws IOException {
         Optional<PartitionId> unlisted = directory
                 .find(name)
                 .flatMap(InventoryEntry::id)
-                .filter(id -> image.hostedPartition(id).isEmpty());
+                .filter(id -> image.hostedPartition(id).isEmpty() && !image.areDeletionsPaused());
         if (unlisted.isPresent()) {
             inactiveLogs.abandonIfOpen(name);
             found.logs().remove(unlisted.get());

@@ -25,8 +25,11 @@ public final class MetadataCopyFile {
     /** The file's name in the log directory. */
     public static final String NAME = "metadata-copy";
 
-    /** The last copy that was replaced although it had topics, or a newer state, that the quorum lacked. */
+    /** The last copy that was replaced although it had topics that the quorum lacked. */
     static final String FORMER_NAME = NAME + ".former";
+
+    /** Identifies the last state of the quorum that had gone back behind the copy. */
+    private static final String REFUSED_NAME = NAME + ".refused";
 
     private final FileStore store;
     private ClusterImage written = ClusterImage.empty();
@@ -68,6 +71,15 @@ public final class MetadataCopyFile {
         keepsPresentFile = true;
     }
 
+    /** Records durably that the quorum in this state lacks changes which the copy has. */
+    void refuse(String state) throws IOException {
+        AtomicFileIo.replaceText(store, REFUSED_NAME, state);
+    }
+
+    boolean hasRefused(String state) throws IOException {
+        return AtomicFileIo.readText(store, REFUSED_NAME).equals(state);
+    }
+
     void beginWriting() {
         isWritable = true;
     }
@@ -86,6 +98,9 @@ public final class MetadataCopyFile {
                 AtomicFileIo.replacePrivate(store, FORMER_NAME, AtomicFileIo.readOrEmpty(store, NAME));
             }
             keepsPresentFile = false;
+            if (written.index() == 0) {
+                store.delete(REFUSED_NAME);
+            }
             AtomicFileIo.replacePrivate(store, NAME, new MetadataBackup(image, wallMs).toBytes());
             written = image;
         }

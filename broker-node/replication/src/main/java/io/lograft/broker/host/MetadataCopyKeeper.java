@@ -12,12 +12,15 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.ratis.MetadataRevision;
+import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
 import io.lograft.proto.v1.LogsReport;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -48,7 +51,11 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
     /** Time for a heartbeat to tell the controller why this broker stops, and for the others to learn of the pause. */
     private static final long STOP_DELAY_MS = 1_000;
 
-    /** What a log directory had at startup. */
+    /**
+     * What a log directory had at startup.
+     *
+     * @param divergence the first index at which the quorum is known to lack what the copy has
+     */
     private record Found(Optional<MetadataRevision> copy, OptionalLong divergence, boolean hasUnknownLogs) {}
 
     private final LogDirectoryControllerLink controller;
@@ -95,7 +102,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         Optional<ClusterImage> copy = MetadataCopyFile.read(directory.store())
                 .map(MetadataBackup::image)
                 .filter(copied -> copied.clusterId().equals(image.clusterId()));
-        if (copy.filter(copied -> hasMoreThan(copied, image)).isPresent()) {
+        if (copy.filter(copied -> hasMoreTopicsThan(copied, image)).isPresent()) {
             storage.metadataCopy().keepPresentFile();
         }
         // A copy lists every log, unless an earlier version has created that. An earlier start may have set it aside.
@@ -105,20 +112,37 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
                         .anyMatch(id -> image.hostedPartition(id).isEmpty()
                                 && copy.flatMap(copied -> copied.hostedPartition(id))
                                         .isEmpty());
-        OptionalLong divergence = copy.map(copied -> MetadataDivergence.ofCopy(
-                        copied, image, controller.registration().id()))
-                .orElse(OptionalLong.empty());
+        OptionalLong divergence = copy.isEmpty() ? OptionalLong.empty() : divergenceOf(storage, copy.get(), image);
         return new Found(copy.map(MetadataRevision::of), divergence, hasUnknownLogs);
     }
 
-    private static boolean hasMoreThan(ClusterImage copy, ClusterImage image) {
-        return copy.index() > image.index()
-                || copy.hostedTopics().stream()
-                        .anyMatch(topic -> image.hostedTopic(topic.id()).isEmpty());
+    /** Repeated starts replace the registrations that prove a divergence, so the directory remembers the old quorum. */
+    private OptionalLong divergenceOf(LockedLogDirectory storage, ClusterImage copy, ClusterImage image)
+            throws IOException {
+        BrokerId self = controller.registration().id();
+        OptionalLong proven = MetadataDivergence.ofCopy(copy, image, self);
+        if (proven.isPresent()) {
+            storage.metadataCopy().refuse(stateOf(image, self));
+            return proven;
+        }
+        return image.isUnconfirmed() && storage.metadataCopy().hasRefused(stateOf(image, self))
+                ? OptionalLong.of(copy.index())
+                : OptionalLong.empty();
+    }
+
+    /** It stays the same while the metadata is unconfirmed and this broker fenced. A restore changes the epoch. */
+    private static String stateOf(ClusterImage image, BrokerId self) {
+        return HexFormat.of().toHexDigits(MetadataRevision.of(image).hash()) + ":"
+                + image.broker(self).map(BrokerImage::lastUnfencedEpoch).orElse(-1L);
+    }
+
+    private static boolean hasMoreTopicsThan(ClusterImage copy, ClusterImage image) {
+        return copy.hostedTopics().stream()
+                .anyMatch(topic -> image.hostedTopic(topic.id()).isEmpty());
     }
 
     private CompletableFuture<Void> stopIfDiverged() {
-        if (!isDiverged()) {
+        if (divergence().isEmpty()) {
             return beginWriting();
         }
         OutdatedMetadataException cause = new OutdatedMetadataException(
@@ -128,32 +152,22 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         return new CompletableFuture<>();
     }
 
-    /** Repeated starts replace the registrations that prove a divergence, so the metadata remembers it. */
-    private boolean isDiverged() {
-        Optional<Long> lastShared = MetadataRevision.divergedAfter(controller.image());
-        return !isWriting
-                && (divergence().isPresent()
-                        || lastShared
-                                .filter(index -> copies().anyMatch(copy -> copy.index() > index))
-                                .isPresent());
-    }
-
     private OptionalLong divergence() {
         return found.orElse(List.of()).stream()
                 .flatMapToLong(directory -> directory.divergence().stream())
                 .min();
     }
 
+    /** The revision gets an index below that of the copy, so that {@code metadata recover} prefers the copy. */
     private CompletableFuture<Void> markDiverged() {
         ClusterImage image = controller.image();
-        OptionalLong divergence = divergence();
-        boolean isMarked = MetadataRevision.divergedAfter(image)
-                .filter(index -> index < divergence.orElse(Long.MAX_VALUE))
-                .isPresent();
-        if (isMarked || divergence.isEmpty() || !image.supports(Feature.UNCONFIRMED_METADATA)) {
+        MetadataRevision revision = MetadataRevision.of(image);
+        long lastShared = divergence().orElseThrow() - 1;
+        if ((MetadataRevision.isOutdated(image) && image.isUnconfirmed() && revision.index() <= lastShared)
+                || !image.supports(Feature.UNCONFIRMED_METADATA)) {
             return CompletableFuture.completedFuture(null);
         }
-        SortedMap<String, String> settings = MetadataRevision.of(image).asDivergedAfter(divergence.getAsLong() - 1);
+        SortedMap<String, String> settings = new MetadataRevision(lastShared, revision.hash()).asOutdated();
         return controller
                 .submit(new MetadataCommand.AlterSettings(SettingsOwner.ALL_BROKERS, settings, new TreeSet<>(), false))
                 .thenComposeAsync(
@@ -186,7 +200,8 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         return found.flatMap(directories -> MetadataRevision.unconfirmedIn(controller.image())
                 .map(unconfirmed -> LogsReport.newBuilder()
                         .setUnconfirmedIndex(unconfirmed.index())
-                        .setHasNewerMetadata(isDiverged() || copies().anyMatch(copy -> copy.isNewerThan(unconfirmed)))
+                        .setHasNewerMetadata(
+                                divergence().isPresent() || copies().anyMatch(copy -> copy.isNewerThan(unconfirmed)))
                         .setHasUnknownLogs(directories.stream().anyMatch(Found::hasUnknownLogs))
                         .build()));
     }
@@ -201,22 +216,15 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
             found = Optional.of(List.of());
         }
         if (!isWriteDue
-                && records.map(all -> all.stream().anyMatch(record -> isCopied(record, before)))
+                && records.map(all -> all.stream().anyMatch(MetadataCopyKeeper::isCopied))
                         .orElse(true)) {
             writeIn(DELAY_MS + now.partitionCount() / PARTITIONS_PER_DELAY_MS);
         }
     }
 
-    /** A restore elects the leaders again, and finds the producer ids and the uploads by itself. */
-    private static boolean isCopied(MetadataRecord record, ClusterImage before) {
-        return switch (record) {
-            case MetadataRecord.PartitionRecord partition ->
-                before.hostedPartition(partition.id())
-                        .filter(known -> known.replicas().equals(partition.replicas()))
-                        .isEmpty();
-            case MetadataRecord.ProducerIdsRecord _, MetadataRecord.RemoteLogRecord _ -> false;
-            default -> true;
-        };
+    /** Uploads are frequent, and a restore finds them by itself. Other changes must show if the quorum has gone back. */
+    private static boolean isCopied(MetadataRecord record) {
+        return !(record instanceof MetadataRecord.RemoteLogRecord);
     }
 
     private void writeIn(long delayMs) {

@@ -124,18 +124,18 @@ final class MetadataCopyKeeperTest {
     }
 
     @Test
-    void aSettingReachesEachDirectorySoonButProducerIdsCauseNoWrite() throws IOException {
+    void aSettingAndProducerIdsReachEachDirectorySoon() throws IOException {
         start();
         change(new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("log.retention.ms", "77")), new TreeSet<>(), false));
         ClusterImage withSetting = broker.image;
         broker.pass(200);
+        assertThat(List.of(copyIn(broker.first), copyIn(broker.second))).containsOnly(withSetting);
 
         change(new MetadataCommand.AllocateProducerIds(broker.registeredSelf(), 10));
-        broker.pass(60_000);
+        broker.pass(200);
 
-        assertThat(broker.image.nextProducerId()).isEqualTo(10);
-        assertThat(List.of(copyIn(broker.first), copyIn(broker.second))).containsOnly(withSetting);
+        assertThat(copyIn(broker.second).nextProducerId()).isEqualTo(10);
     }
 
     @Test
@@ -217,6 +217,39 @@ final class MetadataCopyKeeperTest {
         assertThat(MetadataRevision.of(copyIn(broker.first)).isNewerThan(MetadataRevision.of(broker.image)))
                 .as("metadata recover takes the copy")
                 .isTrue();
+    }
+
+    @Test
+    void itStartsOnceTheOperatorHasRestoredTheOldMetadata() throws IOException {
+        startWithOldMetadata();
+        broker.carryOut(broker.submitted.getFirst());
+        restore(broker.image);
+        register();
+
+        assertThat(start()).isCompleted();
+    }
+
+    @Test
+    void itStartsOnceTheOperatorHasRemovedItsCopies() throws IOException {
+        startWithOldMetadata();
+        broker.carryOut(broker.submitted.getFirst());
+        broker.first.files.delete(MetadataCopyFile.NAME);
+        broker.second.files.delete(MetadataCopyFile.NAME);
+        register();
+
+        assertThat(start()).isCompleted();
+    }
+
+    @Test
+    void aBrokerThatHasNotDivergedStartsAfterAnotherHasMarkedTheMetadata() throws IOException {
+        start();
+        createTopic();
+        broker.pass(1_000);
+        broker.carryOut(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new MetadataRevision(1, 7).asOutdated(), new TreeSet<>(), false));
+        register();
+
+        assertThat(start()).isCompleted();
     }
 
     private CompletableFuture<Void> startWithOldMetadata() throws IOException {
