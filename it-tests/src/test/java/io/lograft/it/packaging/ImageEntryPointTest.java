@@ -64,11 +64,25 @@ class ImageEntryPointTest {
                 "KAFKA_LISTENERS=A://other:9092,B://kafka:29092 KAFKA_INTER_BROKER_LISTENER_NAME=B | kafka",
                 "KAFKA_LISTENERS=A://kafka:29092,CONTROLLER://kafka:9093,B://0.0.0.0:9092 | ''",
                 "KAFKA_LISTENERS=CONTROLLER://kafka:9093 | kafka",
+                "KAFKA_LISTENERS=A://kafka:9092 KAFKA_NODE_ID=1 KAFKA_CONTROLLER_QUORUM_VOTERS=11@other:9093 | kafka",
                 "KAFKA_LISTENERS=CONTROLLER://:9093 | ''",
             })
     void theImagesOwnPortsAreNoMoreOpenThanKafkasListeners(String variables, String host) throws Exception {
         assertThat(listenersAfter(variables, ""))
                 .endsWith(",grpc://%1$s:7400,http://%1$s:7402,registry://%1$s:8081".formatted(host));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "KAFKA_NODE_ID=1 KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
+                "KAFKA_BROKER_ID=2 KAFKA_CONTROLLER_QUORUM_VOTERS=1@one:9093,2@two:9093",
+                "KAFKA_CFG_NODE_ID=0 KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@zero:9093",
+            })
+    void aVoterChoosesItsHostForGrpcByItsEntry(String variables) throws Exception {
+        assertThat(listenersAfter("KAFKA_LISTENERS=A://kafka:9092,CONTROLLER://:9093 " + variables, ""))
+                .isEqualTo("| A://kafka:9092,CONTROLLER://:9093,http://kafka:7402,registry://kafka:8081");
     }
 
     @Test

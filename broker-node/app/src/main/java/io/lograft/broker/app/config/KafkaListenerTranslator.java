@@ -486,7 +486,7 @@ final class KafkaListenerTranslator {
     }
 
     /** Looks no name up, because an advertised one may be known only to clients. */
-    private static boolean isLoopbackText(String host) {
+    static boolean isLoopbackText(String host) {
         return host.matches("localhost|::1|127(\\.[0-9]+){3}");
     }
 

@@ -30,6 +30,12 @@ record UnnamedListenerHost(
         if (controllersOwnHost().isPresent()) {
             return controllersOwnHost();
         }
+        // Debian gives the machine's own name an address of loopback, which other machines do not see.
+        if (isLoopback(entry)
+                && !KafkaListenerTranslator.isLoopbackText(entry)
+                && !isLoopbackListener(betweenBrokers)) {
+            return Optional.of(betweenBrokers.host());
+        }
         if (clients.isEmpty()) {
             return Optional.of(isLoopback(entry) ? entry : betweenBrokers.host());
         }
@@ -62,6 +68,10 @@ record UnnamedListenerHost(
                 || machine.address(host)
                         .filter(address -> machine.address(listener.host()).equals(Optional.of(address)))
                         .isPresent();
+    }
+
+    private boolean isLoopbackListener(HostPort listener) {
+        return !listener.isAllInterfaces() && isLoopback(listener.host());
     }
 
     private boolean isLoopback(String host) {

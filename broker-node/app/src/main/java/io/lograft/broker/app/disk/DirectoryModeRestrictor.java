@@ -1,6 +1,7 @@
 package io.lograft.broker.app.disk;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,7 +29,7 @@ final class DirectoryModeRestrictor {
             }
             if ((mode & STICKY) == 0) {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-            } else {
+            } else if (hasOpenFolder(directory)) {
                 LOG.warn(
                         "all users share {}, and may read its older files; give the broker a directory of its own",
                         directory);
@@ -38,6 +39,17 @@ final class DirectoryModeRestrictor {
                     "the mode of {} cannot be set to 700 ({}), so other users may read its older files; make the broker's user its owner",
                     directory,
                     notOurs.toString());
+        }
+    }
+
+    private static boolean hasOpenFolder(Path directory) throws IOException {
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(directory, Files::isDirectory)) {
+            for (Path folder : folders) {
+                if (((int) Files.getAttribute(folder, "unix:mode") & OTHERS) != 0) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

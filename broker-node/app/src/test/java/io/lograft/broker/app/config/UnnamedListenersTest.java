@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,8 +51,8 @@ final class UnnamedListenersTest {
 
         @Override
         public Optional<InetAddress> address(String host) {
-            return Optional.of(InetAddress.ofLiteral(
-                    Map.of("localhost", LOOPBACK, "own", OWN).getOrDefault(host, host)));
+            return Optional.of(InetAddress.ofLiteral(Map.of("localhost", LOOPBACK, "own", OWN, "debian", "127.0.1.1")
+                    .getOrDefault(host, host)));
         }
 
         @Override
@@ -131,6 +132,24 @@ final class UnnamedListenersTest {
 
         assertThat(config.network().grpc().host()).isEqualTo("localhost");
         assertThat(config.network().http().host()).isEqualTo("localhost");
+    }
+
+    /** Debian gives the machine's own name an address of loopback, but other machines reach it by that name. */
+    @ParameterizedTest
+    @CsvSource({
+        "'CONTROLLER://0.0.0.0:9093', controller, 0.0.0.0",
+        "'PLAINTEXT://192.0.2.1:9092,CONTROLLER://:9093', 'broker,controller', 192.0.2.1",
+        "'PLAINTEXT://localhost:9092,CONTROLLER://:9093', 'broker,controller', debian",
+    })
+    void aNameThatOnlyThisMachineTakesForLoopbackHidesNoVoter(String listeners, String roles, String host)
+            throws Exception {
+        BrokerConfig config = read(
+                Source.FILE,
+                "process.roles=" + roles,
+                "listeners=" + listeners,
+                "controller.quorum.voters=1@debian:9093");
+
+        assertThat(config.network().grpc().host()).isEqualTo(host);
     }
 
     @Test
