@@ -77,10 +77,16 @@ public record CertificateAuthorityDirectory(Path root) {
         return isDirectoryName(name) && Files.isDirectory(user(name));
     }
 
-    /** Leaves the files of this user out of renewals, until new ones are written there. */
+    /** Leaves the files of this user out of renewals, until new ones are written there, or the user is unblocked. */
     void markRemoved(String name) throws IOException {
         Files.writeString(
                 new CredentialFiles(user(name)).removalMark(), "\"lograft security renew\" leaves this user out.\n");
+    }
+
+    void unmarkRemoved(String name) throws IOException {
+        if (isMarkedRemoved(name)) {
+            Files.delete(new CredentialFiles(user(name)).removalMark());
+        }
     }
 
     boolean isMarkedRemoved(String name) {

@@ -219,8 +219,10 @@ final class UserCommands extends ParentOnlyCommand {
         private String name;
 
         @Override
-        void run(CliContext context) {
-            remove(List.of(new BlockedUser(Names.user(name))), "user list");
+        void run(CliContext context) throws IOException {
+            String user = Names.user(name);
+            remove(List.of(new BlockedUser(user)), "user list");
+            new CertificateIssueOptions().directory(context).unmarkRemoved(user);
         }
     }
 }

@@ -140,6 +140,12 @@ abstract class RenewalCases {
         assertThat(cluster.operator.tries("security user add rolf --generate").err())
                 .contains("rolf is blocked", "security unblock");
         assertThat(cluster.files.user("rolf").resolve("removed")).doesNotExist();
+
+        cluster.operator.runs("security user remove rolf");
+        cluster.operator.runs("security unblock rolf");
+        assertThat(cluster.files.user("rolf").resolve("removed"))
+                .as("the mark that would leave the user out of renewals")
+                .doesNotExist();
     }
 
     @Test
