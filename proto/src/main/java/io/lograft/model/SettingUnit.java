@@ -103,9 +103,10 @@ public enum SettingUnit {
             return Optional.of(
                     "M may mean minutes or months; write " + amount + "min, or a number of days such as 30d");
         }
-        if (amount.matches("[1-9][0-9]{0,2}\\.000")) {
+        if (amount.matches("[1-9][0-9]{0,2}\\.[0-9]{3}")) {
+            String decimal = amount.endsWith("0") ? amount.replaceFirst("\\.?0{1,3}$", "") : amount + "0";
             return Optional.of("the dot may separate thousands or a fraction; write " + amount.replace(".", "") + word
-                    + " or " + parts.group(1) + word);
+                    + " or " + decimal + word);
         }
         if (word.matches("[KMGT]i?b") && parts.group().endsWith("/s")) {
             return Optional.of(

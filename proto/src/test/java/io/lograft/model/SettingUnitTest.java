@@ -20,7 +20,8 @@ class SettingUnitTest {
         "log.retention.ms, 1.5h, 5400000",
         "log.retention.ms, 6m, 360000",
         "log.retention.ms, 6 MIN, 360000",
-        "log.retention.ms, 1.500s, 1500",
+        "log.retention.ms, 0.500s, 500",
+        "log.retention.ms, 1.1250s, 1125",
         "retention.bytes, 6M, 6291456",
         "retention.bytes, 1Gb, 1073741824",
         "log.retention.hours, 7d, 168",
@@ -66,7 +67,9 @@ class SettingUnitTest {
         "retention.ms, 1.5 M, write 1.5min",
         "offsets.retention.minutes, 1M, a number of days",
         "retention.ms, 600.000, write 600000",
-        "retention.bytes, 1.000GB, write 1000GB",
+        "retention.bytes, 1.000GB, write 1000GB or 1GB",
+        "retention.ms, 86.400s, write 86400s or 86.4s",
+        "retention.ms, 1.125s, write 1125s or 1.1250s",
         "log.cleaner.io.max.bytes.per.second, 100Mb/s, write 100MB/s",
     })
     void aValueWithTwoMeaningsIsRefusedWithAClearSpelling(String setting, String text, String advice) {

@@ -151,6 +151,10 @@ final class JsonRecordParser {
                 throw new IllegalArgumentException(
                         "\"timestampMs\" is " + Json.write(text) + ", not a number of milliseconds since 1970");
             }
+            if (text.matches("[1-9][0-9]{9}([.]0*)?")) {
+                throw new IllegalArgumentException("\"timestampMs\" is " + text
+                        + ", which looks like seconds, and would date the record in 1970; give milliseconds");
+            }
             return Long.parseLong(text.replaceFirst("[.]0*", ""));
         }
 

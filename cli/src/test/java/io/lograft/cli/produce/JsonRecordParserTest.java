@@ -27,6 +27,7 @@ class JsonRecordParserTest {
         {"valueBase64":"no!"}                          | "valueBase64" is not Base64
         {"value":"\\ud83d"}                             | half of a surrogate pair
         {"value":"x","timestampMs":"2026-01-01"}       | "timestampMs" is "2026-01-01"
+        {"value":"x","timestampMs":1799000000}         | looks like seconds
         {"value":"x","timestampMs":-5}                 | "timestampMs" is "-5"
         {"value":"x","headers":{"a":"1"}}              | "headers" is not a list
         {"value":"x","headers":["a=1"]}                | a header is not an object
