@@ -322,9 +322,13 @@ final class GroupConsumeLoop {
             Map<TopicPartition, OffsetAndMetadata> offsets = consumer.committed(partitions);
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
             Map<TopicPartition, Long> highWatermarks = admin.endOffsets(partitions, Isolation.UNCOMMITTED);
+            Set<String> recreated = task.pattern()
+                    .map(pattern -> pattern.recreated(admin.listTopics()))
+                    .orElse(Set.of());
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 long start = starts.get(partition);
-                boolean isNewTopic = !task.topics().contains(partition.topic());
+                boolean isNewTopic =
+                        !task.topics().contains(partition.topic()) || recreated.contains(partition.topic());
                 long fallback = task.reset() == OffsetReset.EARLIEST || isNewTopic ? start : end;
                 long wanted =
                         offsets.containsKey(partition) ? offsets.get(partition).offset() : fallback;

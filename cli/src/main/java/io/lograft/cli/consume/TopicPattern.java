@@ -6,6 +6,7 @@ import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +22,15 @@ record TopicPattern(Pattern names, Map<String, TopicId> atStart) {
 
     static TopicPattern of(Pattern names, List<TopicListing> topics) {
         return new TopicPattern(names, new TopicPattern(names, Map.of()).matching(topics));
+    }
+
+    /** Returns the names that matched at the start, and belong to other topics now. */
+    Set<String> recreated(List<TopicListing> topics) {
+        return matching(topics).entrySet().stream()
+                .filter(topic ->
+                        !atStart.getOrDefault(topic.getKey(), topic.getValue()).equals(topic.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the ids of the matching topics by their names. */

@@ -324,6 +324,27 @@ class ConsumeCommandTest {
     }
 
     @Test
+    void aTopicThatIsCreatedAgainIsPrintedFromItsStartAlsoWithoutCommits() throws InterruptedException {
+        fake.createTopic("logs.web", 1);
+        Running reader = new Running("consume", "--include", "logs.*", "--group", "g", "--no-commit");
+        until(() -> {
+            writeTo("logs.web", "now");
+            return !reader.lines().isEmpty();
+        });
+
+        fake.deleteTopic("logs.web");
+        fake.createTopic("logs.web", 1);
+        writeTo("logs.web", "first");
+
+        until(() -> {
+            writeTo("logs.web", "later");
+            return reader.lines().contains("later");
+        });
+        assertThat(reader.end()).as(reader.err()).isZero();
+        assertThat(reader.lines()).containsOnlyOnce("first");
+    }
+
+    @Test
     void aPatternWaitsForItsFirstTopicAndOutlivesADeletedOne() throws InterruptedException {
         Running reader = new Running("consume", "--include", "logs.*", "--max-messages", "2");
         until(() -> !reader.err().isEmpty());

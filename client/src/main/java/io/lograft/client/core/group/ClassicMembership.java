@@ -6,6 +6,7 @@ import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -271,7 +272,8 @@ public final class ClassicMembership extends GroupMemberLifecycle {
         Set<String> topics = new TreeSet<>(subscription.topics());
         if (!subscription.pattern().isEmpty()) {
             view.topics().keySet().stream()
-                    .filter(name -> !name.startsWith("__") && name.matches(subscription.pattern()))
+                    .filter(name -> !name.startsWith("__") && !ReplacedNames.isReplaced(name))
+                    .filter(name -> name.matches(subscription.pattern()))
                     .forEach(topics::add);
         }
         return topics;

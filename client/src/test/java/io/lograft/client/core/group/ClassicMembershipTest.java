@@ -28,6 +28,7 @@ import io.lograft.client.core.group.GroupMemberEvent.ViewChanged;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -229,7 +230,7 @@ class ClassicMembershipTest {
     @Test
     void aPatternIsLookedUpInWhatIsKnown() {
         start("", COOPERATIVE);
-        Call join = call(on(new Subscribed(TopicSubscription.toPattern("(orders|bills|__x)"))));
+        Call join = call(on(new Subscribed(TopicSubscription.toPattern("(orders.*|bills|__x)"))));
         assertThat(((ClassicGroupRequest.Join) join.call()).subscription().topics())
                 .containsExactly("orders");
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
@@ -434,6 +435,8 @@ class ClassicMembershipTest {
         Map<String, ClientMetadataSnapshot.Topic> topics = new HashMap<>();
         topics.put("orders", topic("orders", ORDERS, orders));
         topics.put("__x", topic("__x", new TopicId(9, 9), 1));
+        String replaced = ReplacedNames.of("orders", ORDERS, 1);
+        topics.put(replaced, topic(replaced, new TopicId(9, 8), 1));
         if (bills >= 0) {
             topics.put("bills", topic("bills", BILLS, bills));
         }
