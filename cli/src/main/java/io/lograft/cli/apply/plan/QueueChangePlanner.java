@@ -14,6 +14,7 @@ import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.DeadLetterTopicNames;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -217,7 +218,7 @@ record QueueChangePlanner(
     }
 
     private static boolean isOwnTopic(Declarations.Queue queue, String deadLetters) {
-        return deadLetters.equals(NewQueue.of(queue.name()).defaults().get(QueueKeys.DEAD_LETTER_TOPIC));
+        return DeadLetterTopicNames.isDerived(deadLetters, queue.name());
     }
 
     /** The brokers fit a queue's own dead-letter topic to its sources, which can override what the files declare. */

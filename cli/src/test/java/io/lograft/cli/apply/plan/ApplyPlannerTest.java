@@ -339,6 +339,21 @@ class ApplyPlannerTest {
     }
 
     @Test
+    void aDeadLetterTopicWithoutAHashIsStillTheQueuesOwn() {
+        ModelCluster cluster = ModelCluster.of("""
+                topics:
+                  - {name: t}
+                  - {name: dlq.night_jobs, config: {cleanup.policy: compact, errors.deadletterqueue.group.enable: true}}
+                """);
+        String file =
+                "queues: [{name: night jobs, topics: [t], config: {errors.deadletterqueue.topic.name: dlq.night_jobs}}]";
+        assertThat(cluster.plan(file, PruneMode.NOTHING).steps().getFirst().losses())
+                .singleElement()
+                .asString()
+                .contains("dlq.night_jobs");
+    }
+
+    @Test
     void aDeadLetterTopicCanLoseRecordsToANewSourceOnlyIfTheBrokersDiffer() {
         ModelCluster cluster = ModelCluster.of("{topics: [{name: a}, {name: b}], queues: [{name: q, topics: [a]}]}");
         String file = "queues: [{name: q, topics: [a, b]}]";
