@@ -23,13 +23,15 @@ import java.util.function.Supplier;
  * </ol>
  *
  * @param profiles is called only if a profile is needed, so that a damaged file stops no other command
+ * @param isKafkaTool such a command reads no profiles, but a command that it advises does
  */
 public record CliConnectionResolver(
         Optional<String> bootstrapOption,
         Optional<String> securityOption,
         Optional<String> profileOption,
         Map<String, String> environment,
-        Supplier<ConnectionProfiles> profiles) {
+        Supplier<ConnectionProfiles> profiles,
+        boolean isKafkaTool) {
     static final String DEFAULT_BOOTSTRAP = "localhost:7400";
 
     /** The value of {@code LOGRAFT_BOOTSTRAP}. */
@@ -121,9 +123,10 @@ public record CliConnectionResolver(
                     .orElseGet(() ->
                             " --profile " + ShellCommand.word(profileName().orElseThrow()));
         }
-        CliConnectionResolver withoutAddress =
-                new CliConnectionResolver(Optional.empty(), securityOption, profileOption, environment, profiles);
-        return withoutAddress.bootstrap().equals(bootstrap())
+        CliConnectionResolver withoutAddress = new CliConnectionResolver(
+                Optional.empty(), securityOption, profileOption, environment, profiles, isKafkaTool);
+        boolean mayUseProfile = isKafkaTool && bootstrapVariable(environment).isEmpty();
+        return withoutAddress.bootstrap().equals(bootstrap()) && !mayUseProfile
                 ? profile
                 : profile + " --bootstrap " + ShellCommand.word(bootstrap());
     }
@@ -134,7 +137,7 @@ public record CliConnectionResolver(
             return false;
         }
         String usual = new CliConnectionResolver(
-                        Optional.empty(), Optional.empty(), Optional.empty(), environment, profiles)
+                        Optional.empty(), Optional.empty(), Optional.empty(), environment, profiles, isKafkaTool)
                 .bootstrap();
         return List.of(usual.replace("localhost:", "127.0.0.1:").split(",", -1)).contains(localAddress);
     }

@@ -352,7 +352,8 @@ public final class Main implements Callable<Integer> {
                 Optional.ofNullable(security),
                 Optional.ofNullable(profile),
                 environment,
-                profiles::read);
+                profiles::read,
+                credentials.isPresent());
         return new CliContext(
                 choice,
                 credentials,

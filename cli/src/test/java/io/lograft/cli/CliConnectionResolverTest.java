@@ -46,7 +46,8 @@ class CliConnectionResolverTest {
                 Optional.ofNullable(security),
                 Optional.ofNullable(profile),
                 Map.of("LOGRAFT_BOOTSTRAP", orEmpty(addressVariable), "LOGRAFT_SECURITY", orEmpty(filesVariable)),
-                () -> profiles(inUse));
+                () -> profiles(inUse),
+                false);
 
         assertThat(choice.bootstrap()).isEqualTo(address);
         assertThat(choice.security()).isEqualTo(Optional.ofNullable(files));
@@ -68,9 +69,22 @@ class CliConnectionResolverTest {
         assertThat(namingNothing("prod").isDefault("127.0.0.1:7400")).isFalse();
     }
 
+    @Test
+    void aCommandThatKafkasToolAdvisesNamesEvenTheDefaultAddress() {
+        CliConnectionResolver tool = new CliConnectionResolver(
+                Optional.of("localhost:7400"),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                () -> profiles(null),
+                true);
+
+        assertThat(tool.options()).isEqualTo(" --bootstrap localhost:7400");
+    }
+
     private static CliConnectionResolver namingNothing(String inUse) {
         return new CliConnectionResolver(
-                Optional.empty(), Optional.empty(), Optional.empty(), Map.of(), () -> profiles(inUse));
+                Optional.empty(), Optional.empty(), Optional.empty(), Map.of(), () -> profiles(inUse), false);
     }
 
     private static ConnectionProfiles profiles(String inUse) {
