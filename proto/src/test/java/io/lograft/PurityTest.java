@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -46,6 +48,8 @@ class PurityTest {
                             StringReader.class, IOException.class, UncheckedIOException.class))
                     // DeletionHold prints a time, and ResourceShortage reads the reason of a failure.
                     .or(JavaClass.Predicates.belongToAnyOf(Instant.class, FileSystemException.class))
+                    // DeadLetterTopicNames hashes a name.
+                    .or(JavaClass.Predicates.belongToAnyOf(MessageDigest.class, NoSuchAlgorithmException.class))
                     // FutureErrors takes a failure out of these wrappers.
                     .or(JavaClass.Predicates.belongToAnyOf(CompletionException.class, ExecutionException.class)))
             .because("the words of the domain are pure values, and so is how people write them");
