@@ -20,7 +20,7 @@ final class ConsumerLastPoll {
     private static final PolledRecords<ConsumerRecord> NONE = new PolledRecords<>(List.of(), Function.identity());
 
     private final AssignedPartitions assigned;
-    /** The partitions whose positions were set since the poll, so that its records do not decide them any more. */
+    /** The partitions whose positions were set since the poll, so that reading continues there. */
     private final Set<TopicPartition> sought = new HashSet<>();
 
     /** The offsets that the application has committed itself since the poll. No position moves back below them. */
@@ -60,7 +60,7 @@ final class ConsumerLastPoll {
      * partitions. A slow loop may pause its partitions and poll in between, only to stay in its group.
      */
     void beforePoll() {
-        Map<TopicPartition, OffsetAndMetadata> firsts = positionsBefore(records.restOfLoop());
+        Map<TopicPartition, OffsetAndMetadata> firsts = positionsOfLoop();
         if (!firsts.keySet().removeIf(partition -> assigned.of(partition).isPaused())) {
             records = NONE;
         }
@@ -72,7 +72,10 @@ final class ConsumerLastPoll {
         ApplicationThreads.await(() -> !records.awaitsAnotherThread(), CONFIRMATION_WAIT_MS);
     }
 
-    /** The application stops reading. Its unconfirmed records are left for the next reader. Returns their number. */
+    /**
+     * The application stops reading. Its unconfirmed records are left for the next reader, even if it has sought past
+     * them. Returns their number.
+     */
     int beforeLeaving() {
         List<ConsumerRecord> left =
                 records.unconfirmed().stream().filter(this::isPending).toList();
@@ -84,8 +87,15 @@ final class ConsumerLastPoll {
     /** Returns the positions, without the records that the application's loop has not reached. */
     Map<TopicPartition, OffsetAndMetadata> seenPositions() {
         Map<TopicPartition, OffsetAndMetadata> positions = assigned.positions();
-        positions.putAll(positionsBefore(records.restOfLoop()));
+        positions.putAll(positionsOfLoop());
         return positions;
+    }
+
+    /** Returns the positions of the records that the application's loop has not reached, unless it has sought since. */
+    private Map<TopicPartition, OffsetAndMetadata> positionsOfLoop() {
+        Map<TopicPartition, OffsetAndMetadata> firsts = positionsBefore(records.restOfLoop());
+        firsts.keySet().removeAll(sought);
+        return firsts;
     }
 
     private void rewind(Map<TopicPartition, OffsetAndMetadata> firsts) {
@@ -93,7 +103,7 @@ final class ConsumerLastPoll {
         sought.addAll(firsts.keySet());
     }
 
-    /** Returns the position of the first of these records in each partition, unless it is committed or sought. */
+    /** Returns the position of the first of these records in each partition, of those that are pending. */
     Map<TopicPartition, OffsetAndMetadata> positionsBefore(Collection<ConsumerRecord> unread) {
         Map<TopicPartition, OffsetAndMetadata> firsts = new HashMap<>();
         for (ConsumerRecord record : unread) {
@@ -104,9 +114,9 @@ final class ConsumerLastPoll {
         return firsts;
     }
 
-    /** Returns true if the poll has moved the position past this record, and the application has not committed it. */
+    /** Returns true if the position is past this record, and the application has not committed it. */
     private boolean isPending(ConsumerRecord record) {
         boolean isCommitted = record.offset() < committed.getOrDefault(record.topicPartition(), 0L);
-        return !isCommitted && !sought.contains(record.topicPartition()) && assigned.isPast(record);
+        return !isCommitted && assigned.isPast(record);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.client.serde.DeserializationException;
 import io.lograft.client.serde.Serdes;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.model.TopicPartition;
@@ -72,6 +73,53 @@ class ConsumerClosingTest {
         close(way);
 
         assertCommitted(0, TEN_LEFT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 10})
+    void aSeekConfirmsNoRecordBeforeItsTarget(long target) {
+        copyOfFirstPoll();
+        consumer.seek(ORDERS, target);
+
+        consumer.close();
+
+        assertCommitted(0, target + " records of the last poll will be delivered again");
+    }
+
+    @Test
+    void aCommitAfterASeekConfirmsTheRecordsBeforeItsTarget() {
+        copyOfFirstPoll();
+        consumer.seek(ORDERS, 5);
+        consumer.commit();
+
+        consumer.close();
+
+        assertCommitted(5);
+    }
+
+    @Test
+    void aBatchHandlerThatSeeksAndThenFailsCommitsNothingOfItsList() {
+        assertThatThrownBy(() -> consumer.processBatches(10, _ -> {
+                    consumer.seek(ORDERS, 5);
+                    consumer.commit();
+                    throw new IllegalStateException("the database is down");
+                }))
+                .hasMessage("the database is down");
+
+        assertCommitted(0);
+    }
+
+    @Test
+    void theSkipOfARecordThatCannotBeDeserializedIsCommitted() {
+        TypedConsumer<String, String> typed = new TypedConsumer<>(consumer, Serdes.string(), (_, _) -> {
+            throw new IllegalArgumentException("not an order");
+        });
+        assertThatThrownBy(() -> firstOf(() -> typed.poll(SHORT)))
+                .isInstanceOfSatisfying(DeserializationException.class, typed::skip);
+
+        consumer.close();
+
+        assertCommitted(1);
     }
 
     @ParameterizedTest

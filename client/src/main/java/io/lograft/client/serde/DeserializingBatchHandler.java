@@ -44,7 +44,6 @@ final class DeserializingBatchHandler<K, V> implements BatchHandler {
         }
         List<ConsumerRecord> rest = records.subList(decoded.size(), records.size());
         handler.handle(decoded);
-        // After a seek, the consumer would not move back to the start of the list if the handler threw.
         rest.forEach(this::readAgain);
     }
 

@@ -91,10 +91,12 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
                 failure = failure == null ? e : failure;
             }
         }
+        // This precedes the failure, so that closing does not move back to a record that the application has skipped.
+        List<TypedConsumerRecord<K, V>> polled = consumer.replaceLastPoll(decoded, TypedConsumerRecord::record);
         if (decoded.isEmpty()) {
             throwFailure();
         }
-        return consumer.replaceLastPoll(decoded, TypedConsumerRecord::record);
+        return polled;
     }
 
     /** Throws the deferred failure, if its record is still the next one of its partition. */
