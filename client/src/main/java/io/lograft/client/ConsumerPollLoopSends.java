@@ -16,11 +16,14 @@ import java.util.concurrent.ExecutionException;
  */
 final class ConsumerPollLoopSends {
     private static final long LEAVING_WAIT_MS = 5_000;
+    /** Limits the wait for the stages of a failed send, because the polling thread may be the one that has to run them. */
+    private static final long STAGES_WAIT_MS = 5_000;
+
     private static final String CONSEQUENCE =
             "this consumer commits nothing more, and the group's next reader continues at the last commit";
 
     private final Session session;
-    private final HandlerSendTracker sends = HandlerSendTracker.create();
+    private final HandlerSendTracker sends = HandlerSendTracker.create(STAGES_WAIT_MS);
 
     /** Why nothing may be committed any more; null while commits are allowed. */
     private Failure failure;

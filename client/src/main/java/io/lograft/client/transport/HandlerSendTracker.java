@@ -32,6 +32,8 @@ public final class HandlerSendTracker implements AutoCloseable {
     /** Null while the tracker follows no thread. */
     private volatile Thread followed;
 
+    private final long stagesWaitMs;
+
     /**
      * One send. The application may cancel or complete its future, so that one does not tell the outcome.
      *
@@ -40,7 +42,7 @@ public final class HandlerSendTracker implements AutoCloseable {
      */
     private record Send(CompletableFuture<Throwable> outcome, TrackedFuture<?> given) {
         boolean isSettled() {
-            return outcome.isDone() && (outcome.join() == null || (given.hasFailureOfSend && given.isObserved));
+            return outcome.isDone() && (outcome.join() == null || (given.hasFailureOfSend && given.isHandled()));
         }
     }
 
@@ -84,11 +86,11 @@ public final class HandlerSendTracker implements AutoCloseable {
             }
         }
 
-        /** Waits for the dependent stages. Returns true if the handler has observed the failure, or recovered from it. */
-        boolean isHandled() throws InterruptedException {
+        /** Returns true if the handler has observed the failure, or recovered from it. */
+        boolean isHandled() {
             Deque<TrackedFuture<?>> stages = new ArrayDeque<>();
             for (TrackedFuture<?> stage = this; stage != null; stage = stages.poll()) {
-                if (stage.isObserved || stage.succeeds()) {
+                if (stage.isObserved || stage.state() == State.SUCCESS) {
                     return true;
                 }
                 stages.addAll(stage.dependents);
@@ -96,26 +98,46 @@ public final class HandlerSendTracker implements AutoCloseable {
             return false;
         }
 
-        private boolean succeeds() throws InterruptedException {
+        /** Works like {@link #isHandled}, and gives the dependent stages this long to end. */
+        boolean isHandledWithin(long waitMs) throws InterruptedException {
+            long startNs = System.nanoTime();
+            long waitNs = TimeUnit.MILLISECONDS.toNanos(waitMs);
+            Deque<TrackedFuture<?>> stages = new ArrayDeque<>();
+            for (TrackedFuture<?> stage = this; stage != null; stage = stages.poll()) {
+                if (stage.isObserved || stage.succeedsWithin(waitNs - (System.nanoTime() - startNs))) {
+                    return true;
+                }
+                stages.addAll(stage.dependents);
+            }
+            return false;
+        }
+
+        private boolean succeedsWithin(long waitNs) throws InterruptedException {
             try {
-                super.get();
+                super.get(waitNs, TimeUnit.NANOSECONDS);
                 return true;
-            } catch (ExecutionException | CancellationException failed) {
+            } catch (ExecutionException | CancellationException | TimeoutException failed) {
                 return false;
             }
         }
     }
 
-    private HandlerSendTracker() {}
+    private HandlerSendTracker(long stagesWaitMs) {
+        this.stagesWaitMs = stagesWaitMs;
+    }
 
-    /** Creates a tracker that follows no thread yet. */
-    public static HandlerSendTracker create() {
-        return new HandlerSendTracker();
+    /**
+     * Creates a tracker that follows no thread yet.
+     *
+     * @param stagesWaitMs how long a wait gives the stages that depend on a failed send to recover from its failure
+     */
+    public static HandlerSendTracker create(long stagesWaitMs) {
+        return new HandlerSendTracker(stagesWaitMs);
     }
 
     /** Collects the sends of this thread until it is closed. */
     public static HandlerSendTracker begin() {
-        HandlerSendTracker begun = create();
+        HandlerSendTracker begun = create(Long.MAX_VALUE);
         begun.followThisThread();
         return begun;
     }
@@ -177,7 +199,7 @@ public final class HandlerSendTracker implements AutoCloseable {
         for (Send send : unsettled()) {
             Throwable failure = send.outcome().get();
             if (failure != null
-                    && !(send.given().hasFailureOfSend && send.given().isHandled())) {
+                    && !(send.given().hasFailureOfSend && send.given().isHandledWithin(stagesWaitMs))) {
                 throw new ExecutionException(failure);
             }
             send.given().isObserved = true; // No later wait has to look at this send again.
@@ -203,7 +225,7 @@ public final class HandlerSendTracker implements AutoCloseable {
         }
     }
 
-    /** Returns true if each send is written, or the handler has seen its failure. */
+    /** Returns true if each send is written, or the handler has handled its failure. */
     public boolean isSettled() {
         return unsettled().isEmpty();
     }
