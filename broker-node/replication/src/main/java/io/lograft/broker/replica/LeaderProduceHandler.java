@@ -93,6 +93,8 @@ final class LeaderProduceHandler {
         }
         switch (checkSequence(event)) {
             case SequenceCheckResult.New fresh -> append(event, nowMs, effects);
+            case SequenceCheckResult.Duplicate duplicate
+            when waitsUntilReadable(event) -> completeWhenReadable(event, duplicate, nowMs, effects);
             case SequenceCheckResult.Duplicate duplicate -> completeDuplicate(event, duplicate, effects);
             case SequenceCheckResult.Refused refused ->
                 refuse(event.requestId(), refused.code(), refused.message(), effects);
@@ -162,13 +164,21 @@ final class LeaderProduceHandler {
         effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
         if (event.acks() == RequiredAcks.ALL) {
             pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
-        } else if (event.acks() == RequiredAcks.LEADER_READABLE && commitsAlone()) {
-            long deadlineMs = Math.min(event.deadlineMs(), nowMs + READABLE_WAIT_MAX_MS);
-            unreadable.add(new Pending(event.requestId(), baseOffset, nextOffset, deadlineMs, false));
+        } else if (waitsUntilReadable(event)) {
+            unreadable.addInOrder(
+                    new Pending(event.requestId(), baseOffset, nextOffset, readableDeadlineMs(event, nowMs), false));
         } else {
             // The batch is in the log by the time this effect runs, although the log does not show it yet.
             acknowledge(event.requestId(), baseOffset, 1, 0, false, effects);
         }
+    }
+
+    private boolean waitsUntilReadable(ReplicaEvent.Produced event) {
+        return event.acks() == RequiredAcks.LEADER_READABLE && commitsAlone();
+    }
+
+    private static long readableDeadlineMs(ReplicaEvent.Produced event, long nowMs) {
+        return Math.min(event.deadlineMs(), nowMs + READABLE_WAIT_MAX_MS);
     }
 
     /**
@@ -181,16 +191,29 @@ final class LeaderProduceHandler {
 
     /** Ends the wait of all requests with acks=1, so that no later acknowledgement overtakes theirs. */
     private void acknowledgeUnreadable(List<ReplicaEffect> effects) {
-        unreadable.drain(request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
+        unreadable.drain(
+                request -> acknowledge(request.requestId, request.baseOffset, 1, 0, request.duplicate, effects));
+    }
+
+    /** Completes a duplicate batch with acks=1, which waits for its fsync and for the requests before it. */
+    private void completeWhenReadable(
+            ReplicaEvent.Produced event,
+            SequenceCheckResult.Duplicate duplicate,
+            long nowMs,
+            List<ReplicaEffect> effects) {
+        if (unreadable.isFull()) {
+            acknowledgeUnreadable(effects);
+        }
+        long deadlineMs = readableDeadlineMs(event, nowMs);
+        unreadable.addInOrder(
+                new Pending(event.requestId(), duplicate.firstOffset(), duplicate.lastOffset() + 1, deadlineMs, true));
+        acknowledgeCommitted(unreadable, effects);
     }
 
     /** Completes a duplicate batch, which waits for the commit like the original (R7, P2). */
     private void completeDuplicate(
             ReplicaEvent.Produced event, SequenceCheckResult.Duplicate duplicate, List<ReplicaEffect> effects) {
         long nextOffset = duplicate.lastOffset() + 1;
-        if (event.acks() != RequiredAcks.ALL) {
-            acknowledgeUnreadable(effects);
-        }
         if (event.acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
             acknowledge(
                     event.requestId(),
@@ -230,7 +253,8 @@ final class LeaderProduceHandler {
         acknowledgeCommitted(pending, effects);
         if (nowMs >= unreadable.earliestDeadlineMs()) {
             unreadable.expire(
-                    nowMs, request -> acknowledge(request.requestId, request.baseOffset, 1, 0, false, effects));
+                    nowMs,
+                    request -> acknowledge(request.requestId, request.baseOffset, 1, 0, request.duplicate, effects));
         }
         if (nowMs >= pending.earliestDeadlineMs()) {
             pending.expire(

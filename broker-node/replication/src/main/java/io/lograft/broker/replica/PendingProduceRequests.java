@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Produce requests that wait for a partition's high watermark, like Kafka's produce purgatory. They are
  * queued in offset order. Retries of batches that are already in the log wait for older offsets, so they are kept
- * separately. Owned by: partition loop.
+ * separately, unless they are added in order. Owned by: partition loop.
  */
 final class PendingProduceRequests {
 
@@ -54,6 +54,12 @@ final class PendingProduceRequests {
         } else {
             appended.addLast(pending);
         }
+        earliestDeadlineMs = Math.min(earliestDeadlineMs, pending.deadlineMs);
+    }
+
+    /** Adds a request that is completed only after all earlier ones of this method, even if it is a retry. */
+    void addInOrder(Pending pending) {
+        appended.addLast(pending);
         earliestDeadlineMs = Math.min(earliestDeadlineMs, pending.deadlineMs);
     }
 

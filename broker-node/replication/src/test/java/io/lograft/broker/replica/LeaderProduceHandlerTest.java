@@ -2,6 +2,7 @@ package io.lograft.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.sim.SimBatch;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -107,6 +108,46 @@ final class LeaderProduceHandlerTest {
         f.turn(new ReplicaEvent.StorageFailed("the disk is gone"));
 
         assertThat(f.outcome(request)).isInstanceOf(ProduceOutcome.Refused.class);
+    }
+
+    @Test
+    void aRetryWaitsLikeItsOriginalAndIsAnsweredInOrder() {
+        leadAlone(1);
+        long original = produceSequence(0);
+        long retry = produceSequence(0);
+        long next = produceSequence(1);
+        assertThat(List.of(original, retry, next)).noneMatch(this::isAnswered);
+
+        f.flush();
+
+        assertThat(f.seen(ReplicaEffect.Complete.class))
+                .extracting(ReplicaEffect.Complete::requestId)
+                .containsExactly(original, retry, next);
+        assertThat(isDuplicate(retry)).isTrue();
+    }
+
+    @Test
+    void theRetryOfACommittedBatchEndsNoOtherWait() {
+        leadAlone(1);
+        produceSequence(0);
+        f.flush();
+        assertThat(isDuplicate(produceSequence(0))).isTrue();
+        long other = f.produce(1, RequiredAcks.LEADER_READABLE);
+
+        long retry = produceSequence(0);
+
+        assertThat(List.of(other, retry)).noneMatch(this::isAnswered);
+        f.nowMs += 1_000;
+        f.turn(ReplicaEvent.Tick.INSTANCE);
+        assertThat(isDuplicate(retry)).isTrue();
+    }
+
+    private long produceSequence(int sequence) {
+        return f.produce(SimBatch.fromClient(7, 0, sequence, 1, "s" + sequence), RequiredAcks.LEADER_READABLE);
+    }
+
+    private boolean isDuplicate(long request) {
+        return ((ProduceOutcome.Acknowledged) f.outcome(request)).duplicate();
     }
 
     private void leadAlone(int partitionEpoch) {
