@@ -271,7 +271,9 @@ final class MonitoringWiring {
      */
     private List<GroupOffsetsSummary> standings() {
         return parts.session().controller().isPresent()
-                ? parts.coordinators().offsetSummaries(GROUPS_MS_MAX).join()
+                ? parts.coordinators()
+                        .offsetSummaries(clock.wallMs(), GROUPS_MS_MAX)
+                        .join()
                 : List.of();
     }
 }

@@ -210,6 +210,19 @@ final class GroupExpiry {
                 && changedMs.getOrDefault(groupId, BEFORE_LOADING) <= boundMs;
     }
 
+    /**
+     * Returns true if the group stays only because its records exist. Its metrics would cost each scrape lookups at the
+     * leaders. With a short retention time, its readers still get time to come back before its lag is left out.
+     */
+    boolean isAbandoned(String groupId, long wallMs) {
+        long boundMs = wallMs - Math.max(settings.offsetsRetentionMs(), FIRST_EXPIRY_MS);
+        Group group = groups.get(groupId);
+        return (group == null || (group.isEmpty() && group.emptySinceMs() <= boundMs))
+                && offsets.hasAny(groupId)
+                && !pending.hasAny(groupId)
+                && lastCommitMs(groupId) <= boundMs;
+    }
+
     /** The records that remove a group with its offsets. */
     List<GroupRecord> removal(String groupId) {
         List<GroupRecord> records = new ArrayList<>(offsets.removal(groupId));

@@ -446,9 +446,11 @@ public final class GroupShard {
         return views.list();
     }
 
-    /** Returns the committed offsets of all groups except share groups. */
-    public Collection<GroupOffsetsSummary> offsetSummaries() {
-        return views.offsetSummaries(topics);
+    /** Returns the committed offsets for metrics, without share groups and groups that are abandoned at this time. */
+    public Collection<GroupOffsetsSummary> offsetSummaries(long wallMs) {
+        return views.offsetSummaries(topics).stream()
+                .filter(group -> !expiry.isAbandoned(group.groupId(), wallMs))
+                .toList();
     }
 
     /** Returns the groups' offsets for a backup, including those of deleted topics that can be restored in full. */

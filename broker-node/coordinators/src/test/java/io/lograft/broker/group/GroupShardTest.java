@@ -287,7 +287,7 @@ class GroupShardTest {
         assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
                 .extracting(CommittedOffset::offset)
                 .containsExactly(-2L, 8L);
-        assertThat(shard.offsetSummaries())
+        assertThat(shard.offsetSummaries(0))
                 .singleElement()
                 .satisfies(group -> assertThat(group.offsets()).containsOnlyKeys(new PartitionId(ORDERS, 1)));
     }

@@ -81,6 +81,20 @@ final class UnusedOffsetExpiryTest implements GroupCoordinatorTopicView {
         assertThat(groups()).containsExactly("recent");
     }
 
+    @Test
+    void aGroupHasNoMetricsWhileItIsUnusedBeyondTheRetentionTime() {
+        commit("old", 50);
+        passDays(2);
+        commit("recent", 50);
+        passDays(6);
+        assertThat(groups()).containsExactly("old", "recent");
+        assertThat(groupsInMetrics()).containsExactly("recent");
+
+        commit("old", 51);
+
+        assertThat(groupsInMetrics()).containsExactly("old", "recent");
+    }
+
     private void passDays(int count) {
         for (int day = 0; day < count; day++) {
             nowMs += DAY_MS;
@@ -95,7 +109,11 @@ final class UnusedOffsetExpiryTest implements GroupCoordinatorTopicView {
     }
 
     private List<String> groups() {
-        return shard.offsetSummaries().stream()
+        return shard.list().stream().map(GroupOverview::groupId).toList();
+    }
+
+    private List<String> groupsInMetrics() {
+        return shard.offsetSummaries(clocks().wallMs()).stream()
                 .map(GroupOffsetsSummary::groupId)
                 .toList();
     }

@@ -156,7 +156,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     }
 
     /** Returns the group offsets for metrics. Skips shards that are loading or busy. */
-    public CompletableFuture<List<GroupOffsetsSummary>> offsetSummaries(long withinMs) {
-        return runtime.sample(GroupShardAdapter::offsetSummaries, withinMs);
+    public CompletableFuture<List<GroupOffsetsSummary>> offsetSummaries(long wallMs, long withinMs) {
+        return runtime.sample(core -> core.offsetSummaries(wallMs), withinMs);
     }
 }

@@ -151,8 +151,8 @@ public final class GroupShardAdapter implements CoordinatorCore<GroupRequest, Gr
         return shard.list();
     }
 
-    Collection<GroupOffsetsSummary> offsetSummaries() {
-        return shard.offsetSummaries();
+    Collection<GroupOffsetsSummary> offsetSummaries(long wallMs) {
+        return shard.offsetSummaries(wallMs);
     }
 
     Collection<GroupOffsetsSummary> offsetSummariesForBackup() {

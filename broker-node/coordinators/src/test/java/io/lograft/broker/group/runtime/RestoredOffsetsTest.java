@@ -145,7 +145,7 @@ final class RestoredOffsetsTest {
     }
 
     private GroupOffsetsSummary standing() {
-        return shard.offsetSummaries().iterator().next();
+        return shard.offsetSummaries(0).iterator().next();
     }
 
     private long offset() {
