@@ -24,10 +24,19 @@ public final class MetadataDivergence {
                 .min();
     }
 
-    /** Like {@link #between}, for a copy that was written before this broker made its registration in the quorum's image. */
+    /**
+     * Like {@link #between}, for a copy that was written before this broker made its registration in the quorum's image.
+     * An unfencing that only the copy has is a proof too, which no further registration replaces.
+     */
     public static OptionalLong ofCopy(ClusterImage copy, ClusterImage quorum, BrokerId self) {
-        LongStream own = quorum.broker(self).stream().mapToLong(BrokerImage::epoch);
-        return LongStream.concat(own.filter(epoch -> epoch <= copy.index()), between(copy, quorum).stream())
+        LongStream registration =
+                quorum.broker(self).stream().mapToLong(BrokerImage::epoch).filter(epoch -> epoch <= copy.index());
+        // A broker that was unregistered has none.
+        long known = quorum.broker(self).map(BrokerImage::lastUnfencedEpoch).orElse(-1L);
+        LongStream unfencing = copy.broker(self).stream()
+                .mapToLong(BrokerImage::lastUnfencedEpoch)
+                .filter(epoch -> known >= 0 && epoch > known);
+        return LongStream.concat(LongStream.concat(registration, unfencing), between(copy, quorum).stream())
                 .min();
     }
 

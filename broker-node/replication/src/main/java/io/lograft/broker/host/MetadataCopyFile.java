@@ -98,9 +98,6 @@ public final class MetadataCopyFile {
                 AtomicFileIo.replacePrivate(store, FORMER_NAME, AtomicFileIo.readOrEmpty(store, NAME));
             }
             keepsPresentFile = false;
-            if (written.index() == 0) {
-                store.delete(REFUSED_NAME);
-            }
             AtomicFileIo.replacePrivate(store, NAME, new MetadataBackup(image, wallMs).toBytes());
             written = image;
         }

@@ -97,6 +97,28 @@ final class MetadataDivergenceTest {
     }
 
     @Test
+    void anUnfencingThatTheQuorumLacksProvesADivergenceAfterAnyNumberOfStarts() {
+        ClusterImage old = unfenced(shared);
+        ClusterImage right = unfenced(afterStarts(after(old, fencing(old)), ONE));
+        ClusterImage wrong = afterStarts(after(old, fencing(old)), TWO, TWO, TWO, TWO, ONE);
+
+        assertThat(MetadataDivergence.ofCopy(right, wrong, ONE)).isPresent();
+        assertThat(MetadataDivergence.ofCopy(old, wrong, ONE)).isEmpty();
+    }
+
+    private static ClusterImage unfenced(ClusterImage image) {
+        return after(
+                image,
+                new MetadataCommand.UnfenceBroker(
+                        image.broker(ONE).orElseThrow().ref(), List.of()));
+    }
+
+    private static MetadataCommand fencing(ClusterImage image) {
+        return new MetadataCommand.FenceBrokers(
+                List.of(image.broker(ONE).orElseThrow().ref()));
+    }
+
+    @Test
     void aRunningBrokerDoesNotTakeAnImageOfAnotherLog() {
         ClusterImage right = afterStarts(shared, ONE);
         MetadataImageTracker tracker = new MetadataImageTracker();

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -217,6 +218,21 @@ final class MetadataCopyKeeperTest {
         assertThat(MetadataRevision.of(copyIn(broker.first)).isNewerThan(MetadataRevision.of(broker.image)))
                 .as("metadata recover takes the copy")
                 .isTrue();
+    }
+
+    @Test
+    void itStillKnowsTheOldQuorumAfterAStartWithTheRightOne() throws IOException {
+        startWithOldMetadata();
+        broker.carryOut(broker.submitted.getFirst());
+        ClusterImage old = broker.image;
+        broker.image = copyIn(broker.first);
+        register();
+        assertThat(start()).isCompleted();
+
+        broker.image = old;
+        IntStream.range(0, 5).forEach(start -> register());
+
+        assertThat(start()).isNotDone();
     }
 
     @Test
