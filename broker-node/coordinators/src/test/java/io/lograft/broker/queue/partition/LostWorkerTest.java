@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -75,8 +77,9 @@ final class LostWorkerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("seeded")
     void everyRecordIsAcceptedInTheEndHoweverWorkersAndLeadersAreLost(boolean isOrdered) {
-        for (int seed = 0; seed < 50; seed++) {
+        for (long seed : TestSeeds.of(50).toArray()) {
             Random random = new Random(seed);
             DrivenQueue drawn = new DrivenQueue(DrivenQueue.policy(isOrdered, 1 + random.nextInt(3), 0, ""));
             drawn.log.appendMany(20, index -> "key " + index % 5);
