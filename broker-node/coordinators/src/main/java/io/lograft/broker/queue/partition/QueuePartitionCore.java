@@ -423,7 +423,7 @@ public final class QueuePartitionCore {
                 .map(
                         record -> "offset " + record.offset + " has failed " + Amount.of(record.attempts, "attempt")
                                 + " and has lost its worker, so it is tried again after ever longer pauses."
-                                + " Fix the worker, or give the queue a dead-letter topic with lograft queue alter --dead-letter")
+                                + " Fix the worker. With a dead-letter topic, which lograft queue alter --dead-letter sets, its next failure ends it")
                 .orElse("");
     }
 
