@@ -10,6 +10,8 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.config.KafkaServerProperties;
+import io.lograft.broker.app.config.LocalMachineProbe;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.remote.ObjectStoreFactory;
 import io.lograft.broker.host.MetadataCopyFile;
@@ -57,12 +59,14 @@ public final class MetadataQuorumRestorer {
      * The arguments of the command.
      *
      * @param backup empty: start from the broker's own metadata directory
+     * @param kafkaFile a Kafka {@code server.properties}, which takes the place of {@code configFile}
      * @param ignoresNewerCopies take the backup even if a log directory has newer metadata
      * @param sets {@code KEY=VALUE}, as the broker is started with
      */
     public record Request(
             Optional<Path> backup,
             Optional<Path> configFile,
+            Optional<Path> kafkaFile,
             List<String> sets,
             boolean isDryRun,
             boolean ignoresRemoteStorage,
@@ -238,7 +242,13 @@ public final class MetadataQuorumRestorer {
 
     private static BrokerConfig configOf(Request request, Map<String, String> environment) {
         try {
-            BrokerConfig config = ConfigLoader.load(request.configFile(), environment, request.sets());
+            BrokerConfig config = request.kafkaFile().isPresent()
+                    ? ConfigLoader.read(
+                                    KafkaServerProperties.read(
+                                            request.kafkaFile().get(), request.sets(), LocalMachineProbe.real()),
+                                    environment)
+                            .config()
+                    : ConfigLoader.load(request.configFile(), environment, request.sets());
             if (!config.isVoter()) {
                 throw new ConfigException("metadata.voters does not name broker " + config.brokerId()
                         + ", so the others would not find it");

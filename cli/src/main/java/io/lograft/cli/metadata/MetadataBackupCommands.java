@@ -77,6 +77,12 @@ final class MetadataBackupCommands {
                 description = "Configuration of the broker on this machine.")
         private Path configFile;
 
+        @Option(
+                names = "--server-properties",
+                paramLabel = "FILE",
+                description = "Instead of --config, the Kafka file that kafka-server-start.sh starts this broker with.")
+        private Path kafkaFile;
+
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that the broker is started with.")
         private List<String> sets = new ArrayList<>();
 
@@ -119,12 +125,16 @@ final class MetadataBackupCommands {
         @Override
         public final Integer call() throws IOException {
             CliContext context = CliContext.of(spec);
+            if (configFile != null && kafkaFile != null) {
+                throw new CliFailure(CliFailure.USAGE, "give either --config or --server-properties");
+            }
             MetadataQuorumRestorer.Restored founded;
             try (var _ = WaitNotice.of(context.err(), "reading the metadata and what was uploaded since")) {
                 founded = MetadataQuorumRestorer.restore(
                         new MetadataQuorumRestorer.Request(
                                 backup(),
                                 Optional.ofNullable(configFile),
+                                Optional.ofNullable(kafkaFile),
                                 sets,
                                 !isMeant,
                                 ignoresRemoteStorage,
