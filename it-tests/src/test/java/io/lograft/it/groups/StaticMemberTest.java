@@ -81,6 +81,7 @@ class StaticMemberTest {
         Set<TopicPartition> ofTheOneThatStays = Set.copyOf(stays.assignment());
         Set<TopicPartition> ofTheOneThatGoes = Set.copyOf(goes.assignment());
 
+        goes.commit();
         goes.close();
         produce();
         pollFor(SESSION.dividedBy(3), stays);
