@@ -13,6 +13,7 @@ import io.lograft.broker.replica.runtime.JournalFlushBatcher;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Deletion;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -133,7 +134,8 @@ final class DirectoryRecovery {
         Optional<PartitionId> unlisted = directory
                 .find(name)
                 .flatMap(InventoryEntry::id)
-                .filter(id -> image.hostedPartition(id).isEmpty() && !image.areDeletionsPaused());
+                .filter(id -> image.hostedPartition(id).isEmpty()
+                        && image.deletionGate().allows(Deletion.UNUSED_LOGS));
         if (unlisted.isPresent()) {
             inactiveLogs.abandonIfOpen(name);
             found.logs().remove(unlisted.get());

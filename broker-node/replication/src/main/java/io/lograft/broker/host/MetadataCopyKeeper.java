@@ -80,7 +80,8 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
     }
 
     /**
-     * Reads the copies, once. Completes if the broker may use the metadata, and never if it stops. The broker's image must have its new registration, so that it is not behind the quorum.
+     * Reads the copies, once. Completes if the broker may use the metadata, and never if it stops. The broker's
+     * image must have its new registration, so that it is not behind the quorum.
      */
     public CompletableFuture<Void> compare() {
         if (found.isPresent()) {

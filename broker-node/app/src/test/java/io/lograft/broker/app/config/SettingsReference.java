@@ -33,7 +33,7 @@ final class SettingsReference {
         - A change of a broker's setting needs a restart, unless its row says "at run time". Change those with
           `lograft broker config --set`, for one broker or for all.
         - A time or a size may have a unit: `30s`, `15min`, `12h`, `7d`; `512KB`, `10MB`, `1GB` (powers of 1024).
-        - A value with two meanings is refused: `6M` as a time (write `6min` or `180d`), `600.000`, and `100Mb/s`.
+        - A value with two meanings is refused: `6M` as a time (write `6min` or `180d`), `600.000` or `86.400s`, and `100Mb/s`.
         """;
 
     private SettingsReference() {}
