@@ -9,7 +9,7 @@ public final class MetadataVersion {
     public static final int FIRST = 1;
 
     /** The highest version that this build supports. */
-    public static final int LATEST = 10;
+    public static final int LATEST = 11;
 
     private MetadataVersion() {}
 }
