@@ -73,10 +73,14 @@ class ReleasedTableTest {
 
         List<String> rows = rig.rows();
         assertThat(rows.subList(0, count)).hasSize(8).noneMatch(row -> row.contains("_error"));
-        assertThat(rows.subList(count, rows.size())).isEqualTo(rows.subList(0, count));
-        // A table of 0.5.0 gains the column _message_type.
+        // Up to 0.8.0, a Protobuf field had the column of its number.
+        assertThat(rows.subList(count, rows.size()))
+                .isEqualTo(rows.subList(0, count).stream()
+                        .map(row -> row.replace("buyer=bob buyer__string=agent", "buyer=agent customer=bob"))
+                        .toList());
+        // A table of 0.5.0 also gains the column _message_type.
         assertThat(rig.lake.table().schema().columns())
-                .filteredOn(column -> columns.contains(column) || !column.name().equals("_message_type"))
+                .filteredOn(column -> columns.contains(column) || !column.name().matches("customer|_message_type"))
                 .isEqualTo(columns);
         assertThat(rig.lake.table().properties()).containsEntry("write.metadata.delete-after-commit.enabled", "true");
     }

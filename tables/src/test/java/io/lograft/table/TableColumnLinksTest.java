@@ -6,6 +6,7 @@ import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.table.column.TableColumns;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,8 +59,8 @@ class TableColumnLinksTest {
         rig.schema(PROTOBUF, "syntax = 'proto3'; message User { int32 id = 1; string mail = 2; }")
                 .value("{'id':1,'mail':'m'}")
                 .alter(table -> table.deleteColumn("mail").updateColumnDoc("id", "The number"))
-                .schema(PROTOBUF, "syntax = 'proto3'; message User { int32 number = 1; bytes email = 2; }")
-                .value("{'number':2,'email':'AQ=='}");
+                .schema(PROTOBUF, "syntax = 'proto3'; message User { int32 id = 1; bytes mail = 2; }")
+                .value("{'id':2,'mail':'AQ=='}");
 
         assertThat(rig.rows()).containsExactly("(id=1)", "(id=2)");
     }
@@ -118,22 +119,38 @@ class TableColumnLinksTest {
     }
 
     @Test
-    void aRenamedProtobufFieldKeepsItsColumnIfALaterVersionUsesItsNameAgain() throws Exception {
-        for (String names : List.of("mail", "email", "email mail")) {
+    void aProtobufFieldDoesNotInheritTheColumnOfItsNumber() throws Exception {
+        for (String names : List.of("id discount", "id", "id tax", "id fee")) {
             rig.schema(PROTOBUF, "syntax = 'proto3';" + messageOf(names)).value(valueOf(names));
         }
 
-        assertThat(rig.rows()).containsExactly("(mail=mail)", "(mail=email)", "(mail=email mail__string=mail)");
+        assertThat(rig.rows())
+                .containsExactly("(id=id discount=discount)", "(id=id)", "(id=id tax=tax)", "(id=id fee=fee)");
     }
 
     @Test
-    void aRenamedProtobufFieldKeepsItsColumnIfAFieldOfAnotherTypeTakesItsName() throws Exception {
-        rig.schema(PROTOBUF, "syntax = 'proto3'; message Order { string sum = 1; }")
-                .value("{'sum':'1'}")
-                .schema(PROTOBUF, "syntax = 'proto3'; message Order { string old = 1; int32 sum = 2; }")
-                .value("{'old':'2','sum':3}");
+    void aProtobufFieldLeavesTheColumnThatAnOlderVersionGaveItByItsNumber() throws Exception {
+        rig.schema(PROTOBUF, "syntax = 'proto3';" + messageOf("discount"))
+                .value(valueOf("discount"))
+                .commit();
+        String links = rig.lake.table().properties().get(TableColumns.PROPERTY);
+        String byNumber = links.replaceFirst(
+                "\"name\":\"discount\"[^}]*", "\"name\":\"discount\",\"aliases\":[\"(field 1 of Value)\",\"tax\"]");
+        rig.lake.table().updateProperties().set(TableColumns.PROPERTY, byNumber).commit();
+        rig.schema(PROTOBUF, "syntax = 'proto3';" + messageOf("tax")).value(valueOf("tax"));
 
-        assertThat(rig.rows()).containsExactly("(sum=1)", "(sum=2 sum__int=3)");
+        assertThat(rig.rows()).containsExactly("(discount=discount)", "(tax=tax)");
+    }
+
+    @Test
+    void aRenamedProtobufFieldKeepsAColumnThatTheOwnerHasRenamedToo() throws Exception {
+        rig.schema(PROTOBUF, "syntax = 'proto3';" + messageOf("mail"))
+                .value(valueOf("mail"))
+                .alter(table -> table.renameColumn("mail", "email"))
+                .schema(PROTOBUF, "syntax = 'proto3';" + messageOf("email"))
+                .value(valueOf("email"));
+
+        assertThat(rig.rows()).containsExactly("(email=mail)", "(email=email)");
     }
 
     @Test

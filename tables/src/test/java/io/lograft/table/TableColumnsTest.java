@@ -139,7 +139,7 @@ class TableColumnsTest {
     }
 
     @Test
-    void aRenamedProtobufFieldKeepsItsColumn() throws Exception {
+    void aProtobufFieldHasTheColumnOfItsName() throws Exception {
         rig.schema(PROTOBUF, "syntax = 'proto3'; message Order { string buyer = 1; }")
                 .value("{'buyer':'ada'}");
         rig.schema(PROTOBUF, "syntax = 'proto3'; message Order { string buyer = 2; string customer = 1; }")
@@ -147,8 +147,7 @@ class TableColumnsTest {
         rig.schema(PROTOBUF, "syntax = 'proto3'; message Refund { string reason = 1; string buyer = 5; }")
                 .value("{'reason':'cold','buyer':'eve'}");
 
-        assertThat(rig.rows())
-                .containsExactly("(buyer=ada)", "(buyer=bob buyer__string=agent)", "(buyer=eve reason=cold)");
+        assertThat(rig.rows()).containsExactly("(buyer=ada)", "(buyer=agent customer=bob)", "(buyer=eve reason=cold)");
     }
 
     @Test

@@ -23,8 +23,9 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
     static final String INHERITED = "(inherited)";
 
     private static final int ALIASES_MAX = 100;
+    private static final String NUMBERED = "(field ";
     private static final String JSON_DOC = "JSON text";
-    private static final Pattern IDENTITY = Pattern.compile("\\((field \\d+|type \\S+|\\w+) of [^)]+\\)");
+    private static final Pattern IDENTITY = Pattern.compile("\\((type \\S+|\\w+) of [^)]+\\)");
 
     /** Links a column by its name and comment. It may be new, or come from Lograft 0.5.0 or from the table's owner. */
     static TableColumnLink of(int parentId, Types.NestedField column) {
@@ -41,18 +42,13 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
         return doc.isEmpty() ? null : doc.strip();
     }
 
-    /** Returns true if the column is that of another field of the same Protobuf message, or another union branch. */
+    /** Returns true if the column is that of another branch of the field's union. */
     boolean isOfSibling(TableValueType.Field field) {
-        return !aliases.contains(field.identity()) && hasHadSiblingOf(field);
-    }
-
-    /** Returns true if the column has had another number of the field's Protobuf message, or another union branch. */
-    boolean hasHadSiblingOf(TableValueType.Field field) {
-        if (field.identity().isEmpty()) {
+        if (field.identity().isEmpty() || aliases.contains(field.identity())) {
             return false;
         }
         String owner = field.identity().substring(field.identity().indexOf(" of "));
-        return aliases.stream().anyMatch(alias -> alias.endsWith(owner) && !alias.equals(field.identity()));
+        return aliases.stream().anyMatch(alias -> alias.endsWith(owner));
     }
 
     /** One column of a struct has this alias if the Avro record of this name has filled the struct. */
@@ -67,6 +63,20 @@ record TableColumnLink(int id, int parentId, String name, boolean isJson, List<S
         List<String> more = new ArrayList<>(aliases);
         more.add(alias);
         return new TableColumnLink(id, parentId, name, isJson, List.copyOf(more), unit);
+    }
+
+    /**
+     * Lograft 0.8.0 and earlier linked Protobuf fields by their numbers, and so to the columns of other names. Returns
+     * the link without those numbers and names.
+     */
+    TableColumnLink withoutNumberedFields() {
+        if (aliases.stream().noneMatch(alias -> alias.startsWith(NUMBERED))) {
+            return this;
+        }
+        List<String> kept = aliases.stream()
+                .filter(alias -> alias.startsWith("(") ? !alias.startsWith(NUMBERED) : name.startsWith(alias + "__"))
+                .toList();
+        return new TableColumnLink(id, parentId, name, isJson, kept, unit);
     }
 
     TableColumnLink withUnit(String newUnit) {

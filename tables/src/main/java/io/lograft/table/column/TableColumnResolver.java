@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.avro.AvroSchemaUtil;
 import org.apache.iceberg.types.Type;
@@ -68,10 +67,7 @@ final class TableColumnResolver {
     }
 
     /** Returns the link of each field's column, which may have been dropped. It is null if the field needs a new one. */
-    TableColumnLink[] resolve(List<TableValueType.Field> declared) {
-        List<TableValueType.Field> fields = declared.stream().anyMatch(this::isRenumbered) || hasInsertedField(declared)
-                ? declared.stream().map(TableValueType.Field::withoutIdentity).toList()
-                : declared;
+    TableColumnLink[] resolve(List<TableValueType.Field> fields) {
         TableColumnLink[] found = new TableColumnLink[fields.size()];
         Set<Integer> chosen = new HashSet<>();
         for (Match match : Match.values()) {
@@ -90,45 +86,6 @@ final class TableColumnResolver {
             }
         }
         return found;
-    }
-
-    /**
-     * Returns true if a Protobuf field has a number that another field has had, and one of the two has also had another
-     * number. Kafka Connect's converter numbers fields by their order, so only the names identify the fields of such a
-     * message.
-     */
-    private boolean isRenumbered(TableValueType.Field field) {
-        List<TableColumnLink> byName = new ArrayList<>(linksOf(Match.ALIAS, escaped(field.name())));
-        byName.addAll(candidates(field, Match.NAME_WITH_TYPE));
-        List<TableColumnLink> others = linksOf(Match.IDENTITY, field.identity()).stream()
-                .filter(link -> !byName.contains(link))
-                .toList();
-        return !others.isEmpty()
-                && Stream.concat(byName.stream(), others.stream()).anyMatch(link -> link.hasHadSiblingOf(field));
-    }
-
-    /**
-     * Returns true if a Protobuf message is numbered by its order, as by Kafka Connect's converter, and a new field has
-     * pushed a known one to an unused number. A rename that reuses the name at once can look the same, but it is rare,
-     * and then each column still has the field of its name.
-     */
-    private boolean hasInsertedField(List<TableValueType.Field> declared) {
-        List<TableValueType.Field> numbered =
-                declared.stream().filter(TableValueType.Field::isNumbered).toList();
-        return IntStream.range(0, numbered.size())
-                        .allMatch(at -> numbered.get(at).hasNumber(at + 1))
-                && numbered.stream()
-                        .filter(field ->
-                                linksOf(Match.IDENTITY, field.identity()).isEmpty())
-                        .flatMap(field -> linksOf(Match.ALIAS, escaped(field.name())).stream()
-                                .filter(link -> isDropped(link) || holds(link, field)))
-                        .anyMatch(link -> numbered.stream().anyMatch(other -> hasTakenNumberOf(link, other)));
-    }
-
-    /** Returns true if the field has a number that the column has had, but none of its names. */
-    private boolean hasTakenNumberOf(TableColumnLink link, TableValueType.Field field) {
-        return link.aliases().contains(field.identity())
-                && !linksOf(Match.ALIAS, escaped(field.name())).contains(link);
     }
 
     private List<TableColumnLink> linksOf(Match match, String text) {

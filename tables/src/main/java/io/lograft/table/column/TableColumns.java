@@ -249,15 +249,16 @@ public final class TableColumns {
 
     private static TableColumnLink decode(int id, JsonObject json) {
         return new TableColumnLink(
-                id,
-                json.has("in") ? json.get("in").getAsInt() : TableColumnLink.TOP,
-                json.get("name").getAsString(),
-                json.has("json"),
-                json.has("aliases")
-                        ? json.getAsJsonArray("aliases").asList().stream()
-                                .map(JsonElement::getAsString)
-                                .toList()
-                        : List.of(),
-                json.has("unit") ? json.get("unit").getAsString() : "");
+                        id,
+                        json.has("in") ? json.get("in").getAsInt() : TableColumnLink.TOP,
+                        json.get("name").getAsString(),
+                        json.has("json"),
+                        json.has("aliases")
+                                ? json.getAsJsonArray("aliases").asList().stream()
+                                        .map(JsonElement::getAsString)
+                                        .toList()
+                                : List.of(),
+                        json.has("unit") ? json.get("unit").getAsString() : "")
+                .withoutNumberedFields();
     }
 }

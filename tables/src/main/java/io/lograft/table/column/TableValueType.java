@@ -60,33 +60,13 @@ public sealed interface TableValueType {
     /**
      * A field of a struct.
      *
-     * @param identity identifies the field whatever its name is, as in {@code (field 1 of Order)}; may be empty
+     * @param identity identifies the field whatever its name is, as in {@code (key of the record)}; may be empty
      * @param aliases the field's former names
      * @param branchName the name that the field's innermost type has as a branch of an Avro union; may be empty
      */
     record Field(String name, TableValueType shape, String identity, Set<String> aliases, String branchName) {
-        private static final String NUMBERED = "(field ";
-
         public Field(String name, TableValueType shape) {
             this(name, shape, "", Set.of(), "");
-        }
-
-        /** Returns a field of a Protobuf message. */
-        public static Field numbered(String name, TableValueType shape, String message, int number) {
-            return new Field(name, shape, NUMBERED + number + " of " + message + ")", Set.of(), "");
-        }
-
-        boolean isNumbered() {
-            return identity.startsWith(NUMBERED);
-        }
-
-        boolean hasNumber(int number) {
-            return identity.startsWith(NUMBERED + number + " of ");
-        }
-
-        /** Returns the field as only its names identify it. */
-        public Field withoutIdentity() {
-            return new Field(name, shape, "", aliases, branchName);
         }
     }
 

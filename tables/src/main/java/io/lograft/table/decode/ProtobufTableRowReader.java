@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.iceberg.types.Types;
 
 /**
@@ -111,12 +110,10 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
     private Part struct(Descriptor type, IcebergStructLimiter budget) {
         List<TableValueType.Field> fields = new ArrayList<>();
         List<Part> parts = new ArrayList<>();
-        boolean hasStableNumbers = !isInDebeziumEnvelope(type);
         for (FieldDescriptor field : type.getFields()) {
             parts.add(budget.field(field.getName(), () -> field(field, budget)));
-            TableValueType.Field numbered = TableValueType.Field.numbered(
-                    field.getName(), parts.getLast().shape(), type.getFullName(), field.getNumber());
-            fields.add(hasStableNumbers ? numbered : numbered.withoutIdentity());
+            // The number identifies no column: a new field with a known number cannot be told from a renamed one.
+            fields.add(new TableValueType.Field(field.getName(), parts.getLast().shape()));
         }
         return new Part(new TableValueType.Struct(fields), message -> {
             cells.take(parts.size());
@@ -126,14 +123,6 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
             }
             return values;
         });
-    }
-
-    /** The converter numbers the source's columns by their order, so a new one may get the number of a dropped one. */
-    private static boolean isInDebeziumEnvelope(Descriptor type) {
-        Descriptor outer = type.getContainingType();
-        return outer != null
-                && outer.getName().equals("Envelope")
-                && Stream.of("before", "after", "op").allMatch(name -> outer.findFieldByName(name) != null);
     }
 
     /** Its conversion takes the message that has the field. */
