@@ -138,8 +138,9 @@ public final class IcebergColumnMapping {
             List<Types.NestedField> columns, int parentId, String name, TableValueType.Field field, String prefix) {
         int id = ++lastId;
         Column column = column(id, null, field.shape(), prefix + field.name());
-        columns.add(Types.NestedField.optional(id, name, column.type(), TableColumnLink.docFor(field)));
-        link(TableColumnLink.of(parentId, columns.getLast()), field, column.type());
+        Types.NestedField added = Types.NestedField.optional(id, name, column.type(), TableColumnLink.docFor(field));
+        columns.add(Types.NestedField.from(added).withName(table.naming().ofColumn(name)).build());
+        link(TableColumnLink.of(parentId, added), field, column.type());
         return guarded(column, prefix + field.name());
     }
 

@@ -124,7 +124,8 @@ final class TableColumnResolver {
         String name = escaped(field.name());
         Stream<String> texts = switch (match) {
             case IDENTITY -> Stream.of(field.identity());
-            case FIRST_NAME, PRESENT_NAME -> Stream.of(name);
+            case FIRST_NAME -> Stream.of(name);
+            case PRESENT_NAME -> Stream.of(name, table.naming().ofColumn(name)).distinct();
             case NAME_WITH_TYPE ->
                 field.shape() instanceof TableValueType.Declared declared
                         ? Stream.of(name + "__" + label(declared), name + "__" + label(declared.plain()))

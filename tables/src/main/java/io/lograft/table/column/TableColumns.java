@@ -1,5 +1,6 @@
 package io.lograft.table.column;
 
+import java.util.Locale;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -41,9 +42,20 @@ public final class TableColumns {
     private static final Pattern VALUE_NAMES = Pattern.compile(VALUE + "(__\\w+)?");
     private static final Pattern SUFFIX = Pattern.compile("__(json|struct|list|map)(_\\d+)?$");
 
+    /** How new columns are named. A link keeps the case of its field. */
+    public enum Naming {
+        AS_FIELDS,
+        LOWER_CASE;
+
+        public String ofColumn(String fieldName) {
+            return this == LOWER_CASE ? fieldName.toLowerCase(Locale.ROOT) : fieldName;
+        }
+    }
+
     private final Schema schema;
     private final int lastId;
     private final Set<String> partitionNames;
+    private final Naming naming;
     private final String stored;
     private final SortedMap<Integer, TableColumnLink> links;
     private final Map<Integer, List<TableColumnLink>> byParent = new HashMap<>();
@@ -57,10 +69,11 @@ public final class TableColumns {
      * @param partitionNames the names of the table's partition fields, which no new column may have
      * @param stored the property, or null
      */
-    public TableColumns(Schema schema, int lastId, Set<String> partitionNames, String stored) {
+    public TableColumns(Schema schema, int lastId, Set<String> partitionNames, Naming naming, String stored) {
         this.schema = schema;
         this.lastId = lastId;
         this.partitionNames = partitionNames;
+        this.naming = naming;
         this.stored = stored;
         this.links = decode(stored);
         List<TableColumnLink> dropped = links.values().stream()
@@ -82,7 +95,7 @@ public final class TableColumns {
             if (!links.containsKey(column.fieldId())) {
                 // The owner gets a dropped column back by adding one with its name.
                 TableColumnLink link = dropped.stream()
-                        .filter(old -> old.parentId() == id && old.name().equals(column.name()))
+                        .filter(old -> old.parentId() == id && naming.ofColumn(old.name()).equals(naming.ofColumn(column.name())))
                         .findFirst()
                         .orElseGet(() -> TableColumnLink.of(id, column));
                 if (stored == null
@@ -176,8 +189,12 @@ public final class TableColumns {
         return lastId;
     }
 
+    Naming naming() {
+        return naming;
+    }
+
     boolean isPartitionName(String name) {
-        return partitionNames.contains(name);
+        return partitionNames.contains(naming.ofColumn(name));
     }
 
     /** Returns the links of a struct's columns, also of the dropped ones, oldest first. */
@@ -193,7 +210,7 @@ public final class TableColumns {
         return type.equals(schema.asStruct()) && text.equals(stored)
                 ? this
                 : new TableColumns(
-                        new Schema(type.fields(), schema.identifierFieldIds()), newLastId, partitionNames, text);
+                        new Schema(type.fields(), schema.identifierFieldIds()), newLastId, partitionNames, naming, text);
     }
 
     /** Returns the columns with those of the values before the metadata columns, and otherwise in the same order. */

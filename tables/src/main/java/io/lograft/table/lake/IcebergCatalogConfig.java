@@ -79,7 +79,7 @@ public record IcebergCatalogConfig(Map<String, String> properties) {
 
     /** Returns true for Amazon S3 Tables, which merges and deletes files itself, and lets no client list them. */
     public boolean maintainsTables() {
-        return properties.getOrDefault(SigV4AuthManager.SERVICE, "").equals("s3tables");
+        return IcebergTableHost.of(properties) == IcebergTableHost.S3_TABLES;
     }
 
     /** The properties may have secrets. */

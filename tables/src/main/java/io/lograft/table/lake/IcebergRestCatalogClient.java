@@ -35,6 +35,7 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
     private final IcebergTableDestination destination;
     private final TableIdentifier name;
     private final IcebergTableKind kind;
+    private final IcebergTableHost host;
     private final Map<String, String> properties = new HashMap<>(DEFAULTS);
 
     /** Null until the catalog has answered. */
@@ -47,6 +48,7 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
             IcebergTableKind kind,
             Map<String, String> config) {
         this.kind = kind;
+        this.host = IcebergTableHost.of(config);
         this.files = new IcebergFileIo(store);
         this.destination = destination;
         this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), table);
@@ -74,9 +76,9 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
         connect();
         IcebergCommittedOffsets first = IcebergCommittedOffsets.ofNewTable(origin, kind);
         try {
-            return new IcebergTable(catalog.loadTable(session, name), files, first);
+            return new IcebergTable(catalog.loadTable(session, name), files, first, host);
         } catch (NoSuchTableException | NoSuchNamespaceException missing) {
-            return new IcebergTable(create(first), files, first);
+            return new IcebergTable(create(first), files, first, host);
         }
     }
 
@@ -111,7 +113,7 @@ public final class IcebergRestCatalogClient implements IcebergTableCatalog {
                 .withPartitionSpec(IcebergTableLayout.firstPartitioning(kind))
                 .withLocation(
                         destination.url().map(url -> url + "/" + name.name()).orElse(null))
-                .withProperties(IcebergTable.firstProperties(first))
+                .withProperties(IcebergTable.firstProperties(first, host))
                 .create();
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.table.lake;
 
+import org.apache.iceberg.Transaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,6 +106,23 @@ final class IcebergSnapshotExpiry {
         }
     }
 
+    /**
+     * Drops the snapshots beyond {@link #SNAPSHOT_BYTES_MAX} as a part of this transaction, for a service that deletes
+     * the unused files itself. It does so only after days, so running queries need no least age.
+     */
+    static void dropBeyondBytesMax(Transaction transaction) {
+        Table table = transaction.table();
+        long keptFromMs = keptByBytesFromMs(entriesOf(table));
+        if (keptFromMs > Long.MIN_VALUE
+                && PropertyUtil.propertyAsBoolean(table.properties(), TableProperties.GC_ENABLED, true)) {
+            transaction
+                    .expireSnapshots()
+                    .expireOlderThan(keptFromMs)
+                    .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+                    .commit();
+        }
+    }
+
     private static void addFiles(Collection<ManifestFile> manifests, IcebergDeletionCandidates rows)
             throws IOException {
         for (ManifestFile manifest : manifests) {
@@ -153,12 +171,13 @@ final class IcebergSnapshotExpiry {
     private static long keptFromMs(Table table, Instant now) {
         long ageMs = PropertyUtil.propertyAsLong(
                 table.properties(), TableProperties.MAX_SNAPSHOT_AGE_MS, USUAL_AGE.toMillis());
-        return keptFromMs(
-                StreamSupport.stream(table.snapshots().spliterator(), false)
-                        .map(snapshot -> new Entry(snapshot.timestampMillis(), bytesOf(snapshot)))
-                        .toList(),
-                now,
-                Duration.ofMillis(ageMs));
+        return keptFromMs(entriesOf(table), now, Duration.ofMillis(ageMs));
+    }
+
+    private static List<Entry> entriesOf(Table table) {
+        return StreamSupport.stream(table.snapshots().spliterator(), false)
+                .map(snapshot -> new Entry(snapshot.timestampMillis(), bytesOf(snapshot)))
+                .toList();
     }
 
     /** Returns the time before which snapshots expire, for a table whose owner has set this age or left the usual one. */

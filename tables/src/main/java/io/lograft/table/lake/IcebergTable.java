@@ -80,18 +80,21 @@ public final class IcebergTable {
     private final IcebergFileIo files;
     private final UUID id;
     private final IcebergCommittedOffsets first;
+    private final IcebergTableHost host;
 
     /** An empty table that no worker has written yet has the position {@code first}. */
-    IcebergTable(Table table, IcebergFileIo files, IcebergCommittedOffsets first) {
+    IcebergTable(Table table, IcebergFileIo files, IcebergCommittedOffsets first, IcebergTableHost host) {
         this.table = table;
         this.files = files;
         this.id = table.uuid();
         this.first = first;
+        this.host = host;
     }
 
     /** Returns the properties of a new table. A table that its owner has created gets those that it lacks. */
-    static Map<String, String> defaultsOf(IcebergTableKind kind) {
+    static Map<String, String> defaultsOf(IcebergTableKind kind, IcebergTableHost host) {
         Map<String, String> properties = new HashMap<>(DEFAULTS);
+        properties.keySet().removeAll(host.harmfulProperties());
         if (kind == IcebergTableKind.UPSERT) {
             properties.put(
                     TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + IcebergMetadataColumns.ROW_KEY, KEY_METRICS);
@@ -99,8 +102,8 @@ public final class IcebergTable {
         return properties;
     }
 
-    static Map<String, String> firstProperties(IcebergCommittedOffsets first) {
-        Map<String, String> properties = defaultsOf(first.kind());
+    static Map<String, String> firstProperties(IcebergCommittedOffsets first, IcebergTableHost host) {
+        Map<String, String> properties = defaultsOf(first.kind(), host);
         properties.put(POSITION, first.encoded());
         properties.put(TableProperties.FORMAT_VERSION, "2");
         return properties;
@@ -108,6 +111,10 @@ public final class IcebergTable {
 
     Table iceberg() {
         return table;
+    }
+
+    IcebergTableHost host() {
+        return host;
     }
 
     IcebergFileIo files() {
@@ -204,6 +211,7 @@ public final class IcebergTable {
                 metadata.schema(),
                 metadata.lastColumnId(),
                 partitionNames,
+                host.naming(),
                 metadata.properties().get(TableColumns.PROPERTY));
     }
 
@@ -289,6 +297,9 @@ public final class IcebergTable {
                 properties.set(NOTES, notesWith(commit.notes(), now));
             }
             properties.commit();
+            if (host == IcebergTableHost.S3_TABLES) {
+                IcebergSnapshotExpiry.dropBeyondBytesMax(both);
+            }
             both.commitTransaction();
         } catch (ValidationException | CommitFailedException overtaken) {
             return false;

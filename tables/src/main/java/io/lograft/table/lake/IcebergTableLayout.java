@@ -47,10 +47,17 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
     public void applyTo(IcebergTable lake) {
         Table table = lake.iceberg();
         Map<String, String> wanted = new HashMap<>(properties);
+        Set<String> harmful = lake.host().harmfulProperties();
+        for (String name : harmful) {
+            if (wanted.containsKey(name)) {
+                throw new UnusableTableOptionException("with the property " + name
+                        + ", S3 Tables expires no snapshot of a table; set the age in that service instead");
+            }
+        }
         if (!table.properties().containsKey(IcebergTable.POSITION)) {
             IcebergTableKind kind = lake.position().kind();
             addMetadataColumns(table, firstSchema(kind));
-            IcebergTable.defaultsOf(kind)
+            IcebergTable.defaultsOf(kind, lake.host())
                     .forEach((key, value) ->
                             wanted.putIfAbsent(key, table.properties().getOrDefault(key, value)));
         }
@@ -58,7 +65,7 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
         if (!table.properties().containsKey(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED)) {
             wanted.putIfAbsent(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true");
         }
-        setProperties(table, wanted);
+        setProperties(table, wanted, harmful);
         applyPartitioningTo(lake);
     }
 
@@ -92,22 +99,32 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
         }
     }
 
-    private static void setProperties(Table table, Map<String, String> wanted) {
+    private static void setProperties(Table table, Map<String, String> wanted, Set<String> unwanted) {
         Map<String, String> present = new HashMap<>(table.properties());
         present.put(TableProperties.FORMAT_VERSION, Integer.toString(TableUtil.formatVersion(table)));
-        if (!present.entrySet().containsAll(wanted.entrySet())) {
+        if (!present.entrySet().containsAll(wanted.entrySet()) || unwanted.stream().anyMatch(present::containsKey)) {
             UpdateProperties update = table.updateProperties();
             wanted.forEach(update::set);
+            unwanted.forEach(update::remove);
             update.commit();
         }
     }
 
     /** Returns a column of the partitioning that the table lacks. A record may still bring it. */
     public Optional<String> missingColumn(IcebergTable lake) {
-        return partitioning.orElse(List.of()).stream()
+        return partitioningOf(lake).stream()
                 .map(TablePartitionField::column)
                 .filter(column -> lake.schema().findField(column) == null)
                 .findFirst();
+    }
+
+    /** The option may name a field whose column is in lower case. */
+    private List<TablePartitionField> partitioningOf(IcebergTable lake) {
+        return partitioning.orElse(List.of()).stream()
+                .map(field -> lake.schema().findField(field.column()) != null
+                        ? field
+                        : new TablePartitionField(field.transform(), lake.host().naming().ofColumn(field.column())))
+                .toList();
     }
 
     /** Does nothing while a column is missing. The files that exist keep their partitioning. */
@@ -117,7 +134,7 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
         }
         Table table = lake.iceberg();
         UpdatePartitionSpec update = table.updateSpec();
-        Set<TablePartitionField> lacking = new LinkedHashSet<>(partitioning.get());
+        Set<TablePartitionField> lacking = new LinkedHashSet<>(partitioningOf(lake));
         boolean hasRemoved = false;
         for (PartitionField field : table.spec().fields()) {
             TablePartitionField present = new TablePartitionField(

@@ -33,7 +33,7 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
                             IcebergTableLayout.firstSchema(kind),
                             IcebergTableLayout.firstPartitioning(kind),
                             location,
-                            IcebergTable.firstProperties(first)));
+                            IcebergTable.firstProperties(first, IcebergTableHost.ANY)));
         }
         // Iceberg's metadata has absolute paths, so a copy would expire and delete the files of its original.
         if (!versions.isAtItsLocation()) {
@@ -46,6 +46,6 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
             versions.requireFencing();
             isFenceTested = true;
         }
-        return new IcebergTable(new BaseTable(versions, location), files, first);
+        return new IcebergTable(new BaseTable(versions, location), files, first, IcebergTableHost.ANY);
     }
 }

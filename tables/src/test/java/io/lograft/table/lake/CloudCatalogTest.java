@@ -96,6 +96,15 @@ class CloudCatalogTest {
         }
     }
 
+    /** The warehouse names a table bucket, which Glue's endpoint serves too. */
+    @Test
+    void aNewTableInS3TablesHasNoAgeOfSnapshots() throws IOException {
+        try (IcebergTableCatalog catalog = catalogWith(Optional.of(keysInFile("worker-secret")))) {
+            assertThat(catalog.load(TestLake.ORIGIN).iceberg().properties())
+                    .doesNotContainKey("history.expire.max-snapshot-age-ms");
+        }
+    }
+
     @Test
     void aCommitWithoutAnAnswerFailsAndCanBeRepeated() throws IOException {
         try (IcebergTableCatalog catalog = catalogWith(Optional.of(keysInFile("worker-secret")))) {

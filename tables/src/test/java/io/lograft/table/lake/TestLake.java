@@ -45,12 +45,17 @@ public class TestLake implements TableFileStore {
     /** The kind of a new table. */
     public IcebergTableKind kind = IcebergTableKind.APPEND;
 
+    public boolean isInS3Tables;
+
     /** Writing or deleting these files fails. */
     public Predicate<String> isReadOnly = url -> false;
 
     /** As a worker that has just started. */
     public IcebergTable load() throws IOException {
-        return new PathIcebergCatalog(this, LOCATION, kind).load(ORIGIN);
+        IcebergTable table = new PathIcebergCatalog(this, LOCATION, kind).load(ORIGIN);
+        return isInS3Tables
+                ? new IcebergTable(table.iceberg(), table.files(), IcebergCommittedOffsets.ofNewTable(ORIGIN, kind), IcebergTableHost.S3_TABLES)
+                : table;
     }
 
     /** As another engine sees it. */
