@@ -32,7 +32,9 @@ class S3TablesTest {
 
         assertThat(rig.rows())
                 .containsExactly(
-                        "(id=1 id__int=2 hometown=(zipcode=3))", "(id=1 id__int=2 hometown=(zipcode=3))", "(id__int=2)");
+                        "(id=1 id__int=2 hometown=(zipcode=3))",
+                        "(id=1 id__int=2 hometown=(zipcode=3))",
+                        "(id__int=2)");
     }
 
     @Test

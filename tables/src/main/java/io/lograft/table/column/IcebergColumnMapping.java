@@ -139,7 +139,9 @@ public final class IcebergColumnMapping {
         int id = ++lastId;
         Column column = column(id, null, field.shape(), prefix + field.name());
         Types.NestedField added = Types.NestedField.optional(id, name, column.type(), TableColumnLink.docFor(field));
-        columns.add(Types.NestedField.from(added).withName(table.naming().ofColumn(name)).build());
+        columns.add(Types.NestedField.from(added)
+                .withName(table.naming().ofColumn(name))
+                .build());
         link(TableColumnLink.of(parentId, added), field, column.type());
         return guarded(column, prefix + field.name());
     }

@@ -1,6 +1,5 @@
 package io.lograft.table.column;
 
-import java.util.Locale;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -10,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -95,7 +95,8 @@ public final class TableColumns {
             if (!links.containsKey(column.fieldId())) {
                 // The owner gets a dropped column back by adding one with its name.
                 TableColumnLink link = dropped.stream()
-                        .filter(old -> old.parentId() == id && naming.ofColumn(old.name()).equals(naming.ofColumn(column.name())))
+                        .filter(old -> old.parentId() == id
+                                && naming.ofColumn(old.name()).equals(naming.ofColumn(column.name())))
                         .findFirst()
                         .orElseGet(() -> TableColumnLink.of(id, column));
                 if (stored == null
@@ -210,7 +211,11 @@ public final class TableColumns {
         return type.equals(schema.asStruct()) && text.equals(stored)
                 ? this
                 : new TableColumns(
-                        new Schema(type.fields(), schema.identifierFieldIds()), newLastId, partitionNames, naming, text);
+                        new Schema(type.fields(), schema.identifierFieldIds()),
+                        newLastId,
+                        partitionNames,
+                        naming,
+                        text);
     }
 
     /** Returns the columns with those of the values before the metadata columns, and otherwise in the same order. */

@@ -29,6 +29,8 @@ enum IcebergTableHost {
 
     /** Returns the properties with which the service expires no snapshot of a table, whatever their values are. */
     Set<String> harmfulProperties() {
-        return this == S3_TABLES ? Set.of(TableProperties.MAX_SNAPSHOT_AGE_MS, TableProperties.MIN_SNAPSHOTS_TO_KEEP) : Set.of();
+        return this == S3_TABLES
+                ? Set.of(TableProperties.MAX_SNAPSHOT_AGE_MS, TableProperties.MIN_SNAPSHOTS_TO_KEEP)
+                : Set.of();
     }
 }

@@ -102,7 +102,8 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
     private static void setProperties(Table table, Map<String, String> wanted, Set<String> unwanted) {
         Map<String, String> present = new HashMap<>(table.properties());
         present.put(TableProperties.FORMAT_VERSION, Integer.toString(TableUtil.formatVersion(table)));
-        if (!present.entrySet().containsAll(wanted.entrySet()) || unwanted.stream().anyMatch(present::containsKey)) {
+        if (!present.entrySet().containsAll(wanted.entrySet())
+                || unwanted.stream().anyMatch(present::containsKey)) {
             UpdateProperties update = table.updateProperties();
             wanted.forEach(update::set);
             unwanted.forEach(update::remove);
@@ -123,7 +124,8 @@ public record IcebergTableLayout(Optional<List<TablePartitionField>> partitionin
         return partitioning.orElse(List.of()).stream()
                 .map(field -> lake.schema().findField(field.column()) != null
                         ? field
-                        : new TablePartitionField(field.transform(), lake.host().naming().ofColumn(field.column())))
+                        : new TablePartitionField(
+                                field.transform(), lake.host().naming().ofColumn(field.column())))
                 .toList();
     }
 

@@ -54,7 +54,11 @@ public class TestLake implements TableFileStore {
     public IcebergTable load() throws IOException {
         IcebergTable table = new PathIcebergCatalog(this, LOCATION, kind).load(ORIGIN);
         return isInS3Tables
-                ? new IcebergTable(table.iceberg(), table.files(), IcebergCommittedOffsets.ofNewTable(ORIGIN, kind), IcebergTableHost.S3_TABLES)
+                ? new IcebergTable(
+                        table.iceberg(),
+                        table.files(),
+                        IcebergCommittedOffsets.ofNewTable(ORIGIN, kind),
+                        IcebergTableHost.S3_TABLES)
                 : table;
     }
 
