@@ -600,10 +600,6 @@ type Reassignment = {
 type Redriven = {
   outcome: string;
 };
-type Replaced = {
-  name: string;
-  command: string;
-};
 type ResetPlan = {
   moves: PlannedOffset[];
   offsets: string;
@@ -786,7 +782,6 @@ type TopicPage = Paged<PartitionRow> & {
   recordCount: number | null;
   state: string;
   denials: TopicDenials;
-  replaced: Replaced | null;
 };
 type TopicPartition = {
   topic: string;

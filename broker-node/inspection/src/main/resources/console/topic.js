@@ -43,7 +43,7 @@ export const topic = (params, left) => {
   const { top, part } = topicFrame("topic", params, left);
   return [
     top,
-    part((answer) => [...replacedNote(answer), summary(answer)]),
+    part((answer) => [summary(answer)]),
     lastHour(
       { topic: params.topic },
       left,
@@ -62,22 +62,6 @@ export const topic = (params, left) => {
     ]),
   ];
 };
-
-/** It stays until the replaced topic is deleted, because the console copies no records. @param {Answers["topic"]} answer */
-function replacedNote({ replaced }) {
-  if (replaced === null) return [];
-  return [
-    el(
-      "p",
-      { class: "banner warn", role: "status" },
-      "The records that were written while this topic was deleted are in ",
-      link(replaced.name, "topic", { topic: replaced.name }),
-      ". Unless you have copied them, run ",
-      el("code", {}, replaced.command),
-      ". Then delete that topic.",
-    ),
-  ];
-}
 
 /** The settings that people ask about first. @param {Answers["topic"]} answer */
 function summary({ settings: all, total, rows, recordCount }) {

@@ -101,7 +101,7 @@ public final class Admin implements QueueTopics {
 
     /** Returns the admin API that restores deleted topics and lost clusters from remote storage. */
     public RestoreAdmin restores() {
-        return new RestoreAdmin(session, Duration.ofMillis(timeoutMs), calls);
+        return new RestoreAdmin(calls);
     }
 
     /** Returns the admin API for healing, balancing, and the maintenance, decommission or replacement of brokers. */

@@ -1,7 +1,6 @@
 package io.lograft.client;
 
 import com.google.protobuf.ByteString;
-import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -46,8 +45,6 @@ public final class RestoreAdmin {
 
     private static final int NEW_NAMES_FROM_VERSION = 6;
 
-    private final Session session;
-    private final Duration requestTimeout;
     private final AdminCalls calls;
 
     /** How a restored cluster treats the source cluster's objects in remote storage. */
@@ -136,30 +133,9 @@ public final class RestoreAdmin {
      *
      * @param notes sentences for the operator
      * @param isComplete every acknowledged record is back, also those that {@code topic} does not count as uploaded
-     * @param replacedTopic the new name of the topic that had the name until this restore
-     * @param isReplacedLongAgo that was more than a day ago, so the brokers may have forgotten which records were copied
      */
     public record RestoredTopicReport(
-            RestoredTopic topic,
-            List<GroupAtRisk> groupsAtRisk,
-            List<String> notes,
-            boolean isComplete,
-            Optional<String> replacedTopic,
-            boolean isReplacedLongAgo) {
-        public RestoredTopicReport(
-                RestoredTopic topic,
-                List<GroupAtRisk> groupsAtRisk,
-                List<String> notes,
-                boolean isComplete,
-                Optional<String> replacedTopic) {
-            this(topic, groupsAtRisk, notes, isComplete, replacedTopic, false);
-        }
-
-        public RestoredTopicReport(
-                RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
-            this(topic, groupsAtRisk, notes, isComplete, Optional.empty());
-        }
-
+            RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
         public RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {
             this(topic, groupsAtRisk, notes, false);
         }
@@ -173,25 +149,7 @@ public final class RestoreAdmin {
      */
     public record SavedPoint(Instant time, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
 
-    /**
-     * What has become of a replaced topic's committed records, in all calls together.
-     *
-     * @param refusedCount records that the restored topic does not accept, for their size, schema or timestamp. A
-     *     repeated call does not try them again
-     * @param firstRefused up to ten of those
-     */
-    public record CopiedRecords(long copiedCount, long refusedCount, List<RefusedRecord> firstRefused) {}
-
-    /**
-     * A record of a replaced topic that the restored topic has not accepted.
-     *
-     * @param error the name of an {@link ErrorCode}
-     */
-    public record RefusedRecord(int partition, long offset, String error) {}
-
-    RestoreAdmin(Session session, Duration requestTimeout, AdminCalls calls) {
-        this.session = session;
-        this.requestTimeout = requestTimeout;
+    RestoreAdmin(AdminCalls calls) {
         this.calls = calls;
     }
 
@@ -225,10 +183,9 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Recreates a deleted topic with its settings, its records and the offsets of its groups. A topic that was
-     * created under its name since keeps its records under another name, which {@link #restoreTopicAs} reports for
-     * {@link #copyReplacedRecords}. Throws with UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS if that topic cannot be renamed, or with RESTORE_FAILED if it is
-     * too late or the name is ambiguous.
+     * Recreates a deleted topic with its settings, its records and the offsets of its groups. Throws with
+     * UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS if another topic has its name, or with RESTORE_FAILED if it is too late or
+     * the name is ambiguous.
      */
     public RestoredTopic restoreTopic(String name) {
         return restoreTopicAs(name, Optional.empty(), name).topic();
@@ -261,37 +218,7 @@ public final class RestoreAdmin {
                 topic(response.getTopic()),
                 groups(response.getGroupsAtRiskList()),
                 List.copyOf(response.getNotesList()),
-                response.getIsComplete(),
-                Optional.of(response.getReplacedTopic()).filter(replaced -> !replaced.isEmpty()),
-                response.getIsReplacedLongAgo());
-    }
-
-    /**
-     * Appends the committed records of the report's replaced topic, if it has one, to the restored topic. They follow
-     * the records that were written since the restore, so in a compacted topic they may replace newer values. It waits
-     * for open transactions, and leaves the replaced topic as it is.
-     *
-     * <p>After a failure or a crash, call it again within a day, as the same user. No record is then lost or written
-     * twice. If {@link RestoredTopicReport#isReplacedLongAgo}, it may write all records again. Needs permission to read
-     * the replaced topic and a group of the same name, and to read and write the restored topic.
-     *
-     * <p>If the partition counts differ, a key chooses its partition by the hash that has placed the restored records. If none
-     * fits them, this throws with INVALID_CONFIG before it copies the first record with a key.
-     */
-    public CopiedRecords copyReplacedRecords(RestoredTopicReport report) {
-        return copyReplacedRecords(report, Optional.empty());
-    }
-
-    /** Like {@link #copyReplacedRecords(RestoredTopicReport)}, but with this hash, unless an earlier call has used another. */
-    public CopiedRecords copyReplacedRecords(RestoredTopicReport report, KeyHash hash) {
-        return copyReplacedRecords(report, Optional.of(hash));
-    }
-
-    private CopiedRecords copyReplacedRecords(RestoredTopicReport report, Optional<KeyHash> hash) {
-        return report.replacedTopic()
-                .map(replaced -> ReplacedRecordCopier.copy(
-                        session, requestTimeout, replaced, report.topic().name(), hash))
-                .orElse(new CopiedRecords(0, 0, List.of()));
+                response.getIsComplete());
     }
 
     /**

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Builds and recognizes the names of replaced topics. Running clients often create a topic under the name of a deleted one. A
- * restore then takes the name back, and calls that topic {@code orders-replaced-9f3a17c2-1}.
+ * Builds and recognizes the names of replaced topics, which a cluster may still have from Lograft 0.6.0 to 0.8.0. There a
+ * restore took a deleted topic's name back from a newer topic, and called that one {@code orders-replaced-9f3a17c2-1}.
  *
  * <p>A replaced topic still belongs to its former name. The ACLs and topic policies of that name apply to it, and no pattern
  * matches it. The name alone decides that, so it also holds after the topic is deleted, and in a copy of the cluster.
@@ -19,7 +19,7 @@ public final class ReplacedNames {
 
     private ReplacedNames() {}
 
-    /** Returns the new name of the replaced topic. It depends only on the restored topic, so a repeated restore finds it too. */
+    /** Returns the new name of the replaced topic. */
     public static String of(String name, TopicId restored, int incarnation) {
         return prefixOf(name) + HexFormat.of().toHexDigits((int) restored.low()) + "-" + incarnation;
     }

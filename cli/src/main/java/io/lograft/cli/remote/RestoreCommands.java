@@ -10,7 +10,6 @@ import io.lograft.cli.DurationConverter;
 import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.WaitNotice;
-import io.lograft.client.KeyHash;
 import io.lograft.client.Lograft;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
@@ -40,9 +39,7 @@ public final class RestoreCommands {
             @Json.Flat TopicRow topic,
             List<RestoreRiskFormatter.Risk> groupsAtRisk,
             List<String> notes,
-            boolean complete,
-            Optional<String> replacedTopic,
-            Optional<RestoreAdmin.CopiedRecords> replacedRecords) {}
+            boolean complete) {}
 
     private record ClusterOutcome(
             boolean executed,
@@ -113,8 +110,7 @@ public final class RestoreCommands {
             footer = {
                 "",
                 "The topic must have had remote.storage.enable=true. It is kept for a day by default.",
-                "If a client has created the name again, that topic is renamed, and its records are copied.",
-                "If the copying is interrupted, repeat the command.",
+                "If you have created another topic under its name, add --as.",
                 "",
                 "Examples:",
                 "  lograft storage status",
@@ -129,20 +125,6 @@ public final class RestoreCommands {
                 description = "Restore it under this name, and leave its former name to the topic that has it now.")
         private String newName;
 
-        @Option(
-                names = "--replaced-records",
-                paramLabel = "copy|leave",
-                description = "What to do with the records of a topic that has taken the name."
-                        + " Default: copy, unless the topic is compacted or was restored over a day ago.")
-        private ReplacedTopicStep.Choice choice;
-
-        @Option(
-                names = "--key-hash",
-                paramLabel = "murmur2|crc32|fnv1a",
-                description = "The hash that chooses the partition of a copied key, if the partition counts differ."
-                        + " Default: the one that has placed the restored records.")
-        private KeyHash keyHash;
-
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
 
@@ -151,17 +133,9 @@ public final class RestoreCommands {
                 report = cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             }
             RestoredTopic topic = report.topic();
-            Optional<ReplacedTopicStep.Outcome> replaced = report.replacedTopic()
-                    .map(other -> new ReplacedTopicStep(context, cluster, report, Optional.ofNullable(keyHash))
-                            .run(Optional.ofNullable(choice)));
             TopicOutcome json = new TopicOutcome(
-                    json(topic),
-                    RestoreRiskFormatter.json(report.groupsAtRisk()),
-                    report.notes(),
-                    report.isComplete(),
-                    report.replacedTopic(),
-                    replaced.flatMap(ReplacedTopicStep.Outcome::copied));
-            CliCommandResult result = CliCommandResult.of(json, out -> {
+                    json(topic), RestoreRiskFormatter.json(report.groupsAtRisk()), report.notes(), report.isComplete());
+            return CliCommandResult.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 if (report.isComplete()) {
                     out.println("all records are back, and its groups and queues continue where they were");
@@ -169,7 +143,6 @@ public final class RestoreCommands {
                     out.print(table(List.of(topic)));
                 }
                 report.notes().forEach(note -> out.println("note: " + note));
-                replaced.ifPresent(outcome -> outcome.notes().forEach(note -> out.println("note: " + note)));
                 if (!topic.name().equals(name)) {
                     out.println(
                             "note: groups and queues find the old records only under the new name; for a queue, run: "
@@ -182,10 +155,6 @@ public final class RestoreCommands {
                 }
                 RestoreRiskFormatter.lines(report.groupsAtRisk()).forEach(out::println);
             });
-            return result.then(
-                    () -> replaced.flatMap(ReplacedTopicStep.Outcome::failure).ifPresent(failure -> {
-                        throw failure;
-                    }));
         }
     }
 

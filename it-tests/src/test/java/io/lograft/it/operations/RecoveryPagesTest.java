@@ -84,17 +84,10 @@ class RecoveryPagesTest {
 
         operator.runs("topic delete orders");
         operator.runs("topic create orders -p 3 -r 3");
-        write("orders", 1200, 1230);
-        page.type("topic restore orders");
-        assertHasOrders(1230);
-        String renamed = operator.runs("topic list").replaceAll("(?s).*(orders-replaced-\\S+).*", "$1");
-        page.replace("orders-replaced-9f3a17c2-1", renamed);
-        page.type("topic delete orders-replaced");
-
-        page.type("reserve.deleted.pattern");
-        operator.runs("topic delete orders");
-        assertThat(operator.tries("topic create orders").err()).contains("POLICY_VIOLATION");
+        assertThat(operator.tries("topic restore orders").err()).contains("--as NEW");
         page.type("--as orders-before");
+        operator.runs("topic delete orders");
+        operator.tries("topic purge orders");
         operator.runs("topic delete orders-before");
         operator.runs("topic restore orders-before --as orders");
         page.assertFinished();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Lograft;
-import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.client.queue.Delivery;
@@ -14,7 +13,6 @@ import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Curl;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
-import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
@@ -23,12 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
@@ -71,57 +66,39 @@ class UndeleteWithClientsTest {
                 "group.initial.rebalance.delay.ms=0",
                 "offsets.topic.num.partitions=1",
                 "transaction.state.log.num.partitions=1",
-                "share.coordinator.state.topic.num.partitions=1",
-                "topic.policy.reserve.deleted.pattern=reserved");
+                "share.coordinator.state.topic.num.partitions=1");
         operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
     }
 
     @Test
-    void kafkasClientsContinueAlthoughTheyHaveCreatedTheNameAgain() throws Exception {
+    void kafkasClientsWaitForTheRestoreAndContinueInOrder() throws Exception {
         operator.runs("topic create orders" + TIERED);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", brokers.kafkaBootstrap()),
                         new StringSerializer(),
                         new StringSerializer());
                 Members members = new Members(brokers)) {
-            members.awaitAll(write(producer, "orders", "read", 10));
+            List<String> all = new ArrayList<>(write(producer, "orders", "read", 10));
+            members.awaitAll(all);
             members.commit();
 
-            // Nothing but the consumers asks for the name.
-            List<String> unread = write(producer, "orders", "unread", 10);
+            all.addAll(write(producer, "orders", "unread", 10));
             operator.runs("topic delete orders");
-            members.pollUntil(
-                    "a consumer creates the name",
-                    () -> operator.runs("topic list").contains("orders"));
-            assertThat(operator.runs("topic restore orders")).contains("all records are back", "it is empty");
-            members.awaitAll(unread);
-            members.commit();
-
-            // The members' positions in the other topic are within the records that they have not read here.
-            unread = write(producer, "orders", "waiting", 20);
-            operator.runs("topic delete orders");
-            List<String> between = write(producer, "orders", "between", 30);
-            members.awaitAll(between);
-            String replaced = restore("orders");
-            List<String> after = write(producer, "orders", "after", 10);
-
-            members.awaitAll(after);
-            members.assertEachHas(unread);
-            assertThat(read("orders")).endsWith("after9").containsOnlyOnceElementsOf(between);
-            assertThat(read(replaced)).isEqualTo(between);
-
-            operator.runs("topic create reserved" + TIERED);
-            List<String> before = write(producer, "reserved", "before", 1);
-            operator.runs("topic delete reserved");
             Future<?> waiting =
-                    producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("reserved", "waits"));
-            Eventually.holds(
-                    Operator.WAIT,
-                    "the creation is refused",
-                    () -> brokers.said(1).contains("keeps its name"));
-            assertThat(operator.runs("topic restore reserved")).doesNotContain("-replaced-");
+                    producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("orders", "waits"));
+            members.pollUntil("the creation is refused", () -> brokers.said(1).contains("topic purge orders"));
+            assertThat(operator.runs("topic restore orders")).contains("all records are back");
             waiting.get();
-            assertThat(read("reserved")).containsExactly(before.getFirst(), "waits");
+            all.add("waits");
+            all.addAll(write(producer, "orders", "after", 10));
+
+            members.awaitAll(all);
+            assertThat(read("orders")).isEqualTo(all);
+
+            operator.runs("topic delete orders");
+            operator.runs("topic purge orders");
+            List<String> fresh = write(producer, "orders", "fresh", 1);
+            assertThat(read("orders")).isEqualTo(fresh);
         }
     }
 
@@ -136,78 +113,15 @@ class UndeleteWithClientsTest {
             write(producer, "before");
             operator.runs("topic delete orders");
             operator.runs("topic create orders -p 1 -r 1");
-            write(producer, "between");
-            String replaced = restore("orders");
-            write(producer, "after");
-
-            assertThat(read("orders")).containsExactly("before", "between", "after");
-            assertThat(read(replaced)).containsExactly("between");
-
-            operator.runs("topic delete orders");
-            operator.runs("topic create orders -p 1 -r 1");
             write(producer, "deleted by hand");
             operator.runs("topic delete orders");
             operator.runs("topic restore orders");
             write(producer, "last");
 
-            assertThat(read("orders")).containsExactly("before", "between", "after", "last");
+            assertThat(read("orders")).containsExactly("before", "last");
         } finally {
             producer.destroyForcibly();
         }
-    }
-
-    @Test
-    void eachCommittedRecordOfTheOtherTopicIsCopiedOnceAlsoIfTheCommandIsRepeated() throws Exception {
-        operator.runs("topic create orders -p 3 -r 1 -c remote.storage.enable=true -c max.message.bytes=2000");
-        operator.runs("topic delete orders");
-        operator.runs("topic create orders -p 1 -r 1");
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                TransactionalProducer producer = cluster.transactionalProducer("writer")) {
-            byte[] noise = new byte[4_000];
-            new Random(1).nextBytes(noise);
-            String fitsCompressed = "plain".repeat(1_000);
-            operator.pipes(fitsCompressed + "\n" + HexFormat.of().formatHex(noise), "produce orders");
-            producer.begin();
-            producer.send(ProducerRecord.of("orders", "aborted")).join();
-            producer.abort();
-            producer.begin();
-            producer.send(ProducerRecord.of("orders", "key", "committed late")).join();
-
-            CompletableFuture<Shell.Result> first = CompletableFuture.supplyAsync(
-                    () -> operator.tries("topic restore orders"), Thread.ofPlatform()::start);
-            operator.sees("group list", "orders-replaced-");
-            producer.commit();
-            assertThat(first.get().out()).contains("copied 2 records");
-            assertThat(first.get().err()).contains("refuses 1 record");
-
-            // This is what a kill leaves after the records are written, and before their offsets are committed.
-            cluster.admin().groups().delete(replacedIn(first.get().out()));
-            assertThat(operator.tries("topic restore orders").err()).contains("refuses 1 record");
-            Shell.Result repeated = operator.tries("topic restore orders");
-            assertThat(repeated.out()).contains("copied 2 records");
-            assertThat(repeated.err()).contains("partition 0 offset 1 (RECORD_TOO_LARGE)");
-            operator.runs("topic restore orders --replaced-records leave");
-
-            assertThat(read("orders")).containsExactlyInAnyOrder(fitsCompressed, "committed late");
-        }
-    }
-
-    @Test
-    void aCompactedTopicGetsTheOtherRecordsOnlyOnRequest() {
-        operator.runs("topic create prices -c cleanup.policy=compact" + TIERED);
-        operator.runs("topic delete prices");
-        operator.runs("topic create prices -p 1 -r 1");
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                Producer producer = cluster.producer()) {
-            producer.send(ProducerRecord.of("prices", "tea", "3")).join();
-        }
-
-        String output = operator.runs("topic restore prices");
-        assertThat(output).contains("could replace newer values");
-        assertThat(read("prices")).isEmpty();
-
-        operator.runs(output.replaceAll("(?s).*(topic restore prices .* copy).*", "$1"));
-        assertThat(read("prices")).containsExactly("3");
     }
 
     @Test
@@ -230,8 +144,8 @@ class UndeleteWithClientsTest {
             // The same worker holds the same offset under the same name.
             String ofNew = receive(worker, "new").receipt();
             settle(http, ofOld).assertIs(409, "LEASE_LOST");
-            assertThat(operator.runs("topic restore jobs --replaced-records leave"))
-                    .contains("its records are not copied");
+            operator.runs("topic delete jobs");
+            operator.runs("topic restore jobs");
             String ofRestored = receive(worker, "old").receipt();
             settle(http, ofNew).assertIs(409, "LEASE_LOST");
             settle(http, ofRestored).assertIs(200);
@@ -246,17 +160,6 @@ class UndeleteWithClientsTest {
             http.post("/topics/jobs/records", "last").assertIs(200);
             assertThat(read("jobs")).containsExactly("old", "committed", "last");
         }
-    }
-
-    /** Returns the new name of the replaced topic, which must have records. */
-    private String restore(String topic) {
-        String output = operator.runs("topic restore " + topic);
-        assertThat(output).contains("from it to the end of " + topic);
-        return replacedIn(output);
-    }
-
-    private static String replacedIn(String output) {
-        return output.replaceAll("(?s).*read-only topic (\\S+).*", "$1");
     }
 
     private List<String> read(String topic) {
@@ -336,15 +239,6 @@ class UndeleteWithClientsTest {
             pollUntil(
                     "each group reads " + values,
                     () -> seen.values().stream().allMatch(own -> own.containsAll(values)));
-        }
-
-        /**
-         * Requires that each group has read these records from the present topic, after the last of the replaced one.
-         */
-        void assertEachHas(List<String> values) {
-            seen.forEach((group, own) -> assertThat(own.subList(own.indexOf("between29"), own.size()))
-                    .as(group)
-                    .containsAll(values));
         }
 
         void commit() {

@@ -27,7 +27,8 @@ final class TopicCreationCodec {
                 .addAllConfigs(MetadataFieldCodec.configs(create.configs()))
                 .setPlacementSeed(create.placementSeed())
                 .setInternal(create.internal())
-                .setValidateOnly(create.validateOnly());
+                .setValidateOnly(create.validateOnly())
+                .setIsAutomatic(create.isAutomatic());
         stored.getDefaultsBuilder()
                 .setPartitionCount(create.defaults().partitionCount())
                 .setReplicationFactor(create.defaults().replicationFactor())
@@ -52,7 +53,8 @@ final class TopicCreationCodec {
                         MetadataFieldCodec.flushMode(defaults.getFlushMode())),
                 stored.getPlacementSeed(),
                 stored.getInternal(),
-                stored.getValidateOnly());
+                stored.getValidateOnly(),
+                stored.getIsAutomatic());
     }
 
     static StoredCommand.AddPartitions toProto(MetadataCommand.AddPartitions add) {

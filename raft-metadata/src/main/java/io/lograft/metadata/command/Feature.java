@@ -88,7 +88,7 @@ public enum Feature {
     /** Includes the mark on the offsets that a mirror commits. */
     MIRROR_HOLDS(8, "mirrors that keep the records which their groups need"),
     /** Includes the hash of a classic group's topics in the groups' log, and the incarnation in receipts. */
-    TOPIC_INCARNATIONS(8, "`topic restore` while another topic has the name"),
+    TOPIC_INCARNATIONS(8, "clients that notice when a topic was restored"),
     PROBE_TOPICS(8, "`cluster health --probe`"),
     /** Includes the commit mode of partitions, which {@code flush.mode=os} uses too. */
     QUORUM_FLUSH(8, "`flush.mode=quorum`, electing the longest log with `flush.mode=os` in any order of return"),
@@ -119,7 +119,10 @@ public enum Feature {
     LOSSLESS_EPOCHS(10, "no `unclean epoch` after a restore that lost nothing"),
     /** Includes the mark on the state of a queue whose workers have moved here, and commits that spare own offsets. */
     MIRROR_OWNERSHIP(
-            10, "names that are kept for mirrors, queues that move before their topics, `mirror alter --exclude`");
+            10, "names that are kept for mirrors, queues that move before their topics, `mirror alter --exclude`"),
+
+    /** Below this version, only the broker that is asked checks the name, in the metadata that it has. */
+    AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name");
 
     private final int version;
     private final String description;

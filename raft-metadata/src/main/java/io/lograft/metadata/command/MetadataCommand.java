@@ -172,6 +172,7 @@ public sealed interface MetadataCommand {
      * @param placementSeed a random value that rotates the placement, so that topics do not all start at the same
      *     broker
      * @param validateOnly reply as if the topic were created, but change nothing
+     * @param isAutomatic no user has asked for the topic, so it must not take the name of one that can be restored
      */
     record CreateTopic(
             TopicId id,
@@ -182,10 +183,53 @@ public sealed interface MetadataCommand {
             TopicDefaults defaults,
             long placementSeed,
             boolean internal,
-            boolean validateOnly)
+            boolean validateOnly,
+            boolean isAutomatic)
             implements MetadataCommand {
         public CreateTopic {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
+        }
+
+        public CreateTopic(
+                TopicId id,
+                String name,
+                int partitionCount,
+                int replicationFactor,
+                SortedMap<String, String> configs,
+                TopicDefaults defaults,
+                long placementSeed,
+                boolean internal,
+                boolean validateOnly) {
+            this(
+                    id,
+                    name,
+                    partitionCount,
+                    replicationFactor,
+                    configs,
+                    defaults,
+                    placementSeed,
+                    internal,
+                    validateOnly,
+                    false);
+        }
+
+        public CreateTopic automatic() {
+            return new CreateTopic(
+                    id,
+                    name,
+                    partitionCount,
+                    replicationFactor,
+                    configs,
+                    defaults,
+                    placementSeed,
+                    internal,
+                    validateOnly,
+                    true);
+        }
+
+        @Override
+        public int neededVersion() {
+            return isAutomatic ? Feature.AUTOMATIC_CREATIONS.version() : MetadataVersion.FIRST;
         }
     }
 

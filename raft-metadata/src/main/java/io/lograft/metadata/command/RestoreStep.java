@@ -18,7 +18,7 @@ public sealed interface RestoreStep {
      *
      * @param newName empty for the name that it had
      * @param timeMs 0 before metadata version 6
-     * @param exchanges a topic that has the name now gets another one in the same step
+     * @param exchanges only in a command of 0.6.0 to 0.8.0: a topic that has the name now gets another one
      */
     record Undelete(TopicId id, long placementSeed, String newName, long timeMs, boolean exchanges)
             implements RestoreStep {

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  *     partition
  * @param offsetGaps the offset ranges that each partition has skipped after a restore or failover, to avoid reusing the
  *     offsets of lost records. Indexed by partition number; partitions that were added after the last gap are omitted
- * @param renamedEpochs for a topic that was restored under another name, or exchanged with another topic: each
+ * @param renamedEpochs for a topic that was restored under another name, or after another topic had its name: each
  *     partition's first leader epoch since then. Partitions that were added later are omitted
  * @param resumedMs when the topic last came back with records, by its own restore or its cluster's; 0 if it never has
  * @param incarnation how often the topic was restored after a deletion, or renamed. It keeps its id then, so clients

@@ -54,6 +54,7 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.AssignDirectories assign -> LogDirMetadataCommandHandler.assign(image, assign);
             case MetadataCommand.CreateTopic create ->
                 MirrorOwnership.checkCreation(image, create)
+                        .or(() -> DeletedTopicNames.checkCreation(image, create))
                         .orElseGet(() -> TopicMetadataCommandHandler.create(image, create));
             case MetadataCommand.PlaceTopic place ->
                 MirrorOwnership.checkCreation(image, place.topic())

@@ -17,7 +17,6 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.ReplacedNames;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -88,7 +87,7 @@ public final class RestoreMetadataCommandHandler {
         String wanted = step.newName().isEmpty() ? name : step.newName();
         boolean isRenamed = deleted.wasNameReused() || (!wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS));
         return image.topic(wanted)
-                .map(holder -> exchange(image, step, deleted, holder))
+                .map(holder -> underTakenName(image, step, deleted, holder))
                 .or(() -> MirrorOwnership.checkRestore(image, wanted))
                 .orElseGet(() -> bringBack(image, step, deleted, wanted, isRenamed));
     }
@@ -98,29 +97,21 @@ public final class RestoreMetadataCommandHandler {
         return TopicMetadataCommandHandler.create(image, topic);
     }
 
-    /** Both topics change in one step, so that no client can create the name in between. */
-    private static MetadataCommandResult exchange(
+    /** Refuses the restore, unless the step is a {@link TopicNameExchange} of an earlier version. */
+    private static MetadataCommandResult underTakenName(
             ClusterImage image, RestoreStep.Undelete step, DeletedTopicRecord deleted, TopicImage holder) {
-        String name = deleted.topic().name();
-        String otherName =
-                ReplacedNames.of(name, step.id(), deleted.topic().growth().incarnation() + 1);
-        Optional<String> blockedReason = step.exchanges()
-                ? TopicNameExchange.blockedReason(image, holder, otherName).map(why -> ", and keeps it because " + why)
-                : Optional.of(
-                        step.newName().isEmpty()
-                                ? ", and renaming it needs metadata version " + Feature.TOPIC_INCARNATIONS.version()
-                                        + " and permission to read and delete it"
-                                : "");
-        if (blockedReason.isPresent()) {
+        Optional<List<MetadataRecord>> moved =
+                step.exchanges() ? TopicNameExchange.moveAside(image, holder, deleted.topic()) : Optional.empty();
+        if (moved.isEmpty()) {
             return MetadataCommandResult.refused(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
-                    "another topic has the name " + holder.name() + " now" + blockedReason.get()
-                            + "; restore the deleted one under a free name with: "
+                    "another topic has the name " + holder.name()
+                            + " now; restore the deleted one under a free name with: "
                             + ShellCommand.lograft("topic restore")
-                                    .argument(name)
+                                    .argument(deleted.topic().name())
                                     .option("--as", "NEW"));
         }
-        List<MetadataRecord> records = new ArrayList<>(TopicNameExchange.moveAside(image, holder, otherName));
+        List<MetadataRecord> records = new ArrayList<>(moved.get());
         // Producers have gone on counting in the other topic, so the sequences in the restored one are outdated.
         MetadataCommandResult restored =
                 bringBack(image.apply(image.index() + 1, records), step, deleted, holder.name(), true);

@@ -141,7 +141,7 @@ final class TopicMetadataCommandHandler {
         List<MetadataRecord> records = new ArrayList<>(DeletedTopicSealer.sealOrRemove(image, topic.get()));
         records.addAll(MirrorOwnership.unlink(image, topic.get()));
         RemoteLogMetadataCommandHandler.markerOf(image, topic.get()).ifPresent(records::add);
-        records.addAll(TopicNameExchange.markPredecessors(image, topic.get()));
+        records.addAll(DeletedTopicNames.markPredecessors(image, topic.get()));
         return new MetadataCommandResult(
                 records,
                 MetadataCommandReply.ok(new MetadataCommandReply.TopicOutcome(

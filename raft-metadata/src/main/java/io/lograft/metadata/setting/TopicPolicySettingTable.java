@@ -49,8 +49,8 @@ public final class TopicPolicySettingTable {
     public static final Setting<String> RESERVE_DELETED_PATTERN = ROWS.broker(
                     "topic.policy.reserve.deleted.pattern", text(PATTERN))
             .changes(AT_RUN_TIME)
-            .described("If a deleted topic's whole name matches this pattern, no topic can be created under that name"
-                    + " while the deleted one can be restored.");
+            .described("If a deleted topic's whole name matches this pattern, even a request to create that name is"
+                    + " refused while the deleted one can be restored. Automatic creation never takes such a name.");
 
     public static final Setting<String> EXEMPT_PATTERN = ROWS.broker("topic.policy.exempt.pattern", text(PATTERN))
             .changes(AT_RUN_TIME)

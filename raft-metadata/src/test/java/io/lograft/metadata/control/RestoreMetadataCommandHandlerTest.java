@@ -80,7 +80,7 @@ final class RestoreMetadataCommandHandlerTest {
     }
 
     @Test
-    void anExchangeKeepsBothTopicsAndRaisesTheirIncarnations() {
+    void anExchangeInTheLogOfAnEarlierVersionKeepsBothTopics() {
         PartitionId deleted = deleteOrders();
         PartitionId newcomer = world.topic("orders", 2, 3, Map.of());
 
@@ -93,6 +93,9 @@ final class RestoreMetadataCommandHandlerTest {
         assertThat(replaced.name()).isEqualTo(ReplacedNames.of("orders", restored.id(), 1));
         assertThat(ReplacedNames.isReplaced(replaced.name())).isTrue();
         assertThat(ReplacedNames.isReplaced(restored.name())).isFalse();
+        assertThat(world.image().topics())
+                .filteredOn(TopicImage::isListedForPatterns)
+                .containsExactly(restored);
         assertThat(replaced.partitions()).hasSize(2).allMatch(partition -> partition.leaderEpoch() == 1);
         assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(replaced.toRecord())))
                 .isEqualTo(replaced.toRecord());
@@ -142,7 +145,7 @@ final class RestoreMetadataCommandHandlerTest {
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0)));
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
 
-        assertThat(exchange(older).message()).contains("it was restored itself");
+        assertThat(exchange(older).message()).contains("--as NEW");
     }
 
     @Test
@@ -151,7 +154,7 @@ final class RestoreMetadataCommandHandlerTest {
         PartitionId newer = deleteOrders();
         exchange(newer);
 
-        assertThat(exchange(older).message()).contains("it was restored itself", "--as NEW");
+        assertThat(exchange(older).message()).contains("--as NEW");
         assertThat(world.image().topic("orders").orElseThrow().id()).isEqualTo(newer.topic());
     }
 

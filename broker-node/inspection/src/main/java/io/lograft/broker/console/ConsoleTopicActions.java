@@ -9,7 +9,6 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.model.FutureErrors;
-import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -75,12 +74,6 @@ record ConsoleTopicActions(ConsoleRequest visit) {
                         query.text("as").isEmpty() ? name : query.text("as"));
         List<String> warnings = new ArrayList<>(report.notes());
         warnings.addAll(RestoreRiskFormatter.lines(report.groupsAtRisk()));
-        // A copy can take long and needs memory, so it does not run in the broker.
-        report.replacedTopic()
-                .ifPresent(replaced -> warnings.add("to copy its records to " + name + ", run: "
-                        + ShellCommand.lograft("topic restore")
-                                .argument(name)
-                                .option("--id", report.topic().id())));
         return new Restored(warnings);
     }
 

@@ -24,8 +24,6 @@ import io.lograft.client.TransactionDescription;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.model.ReplacedNames;
-import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Comparator;
@@ -84,11 +82,7 @@ final class ConsoleTopicPages {
             List<Operations.Setting> settings,
             Optional<Long> recordCount,
             String state,
-            TopicDenials denials,
-            Optional<Replaced> replaced) {}
-
-    /** The topic that had this one's name until its restore, and the command that copies its records. */
-    record Replaced(String name, String command) {}
+            TopicDenials denials) {}
 
     record PartitionRow(
             @Json.Flat ClusterJson.Partition partition,
@@ -203,19 +197,7 @@ final class ConsoleTopicPages {
                         request.denial(Operation.WRITE, resource),
                         request.denial(Operation.ALTER_CONFIGS, resource),
                         request.denial(Operation.ALTER, resource),
-                        request.denial(Operation.DELETE, resource)),
-                image.topic(topic.name()).flatMap(this::replacedBy));
-    }
-
-    private Optional<Replaced> replacedBy(TopicImage restored) {
-        return image.topic(ReplacedNames.of(restored.name(), restored.id(), restored.incarnation()))
-                .filter(other -> caller.maySee(other.name()))
-                .map(other -> new Replaced(
-                        other.name(),
-                        ShellCommand.lograft("topic restore")
-                                .argument(restored.name())
-                                .option("--id", restored.id())
-                                .toString()));
+                        request.denial(Operation.DELETE, resource)));
     }
 
     /** Returns the topic's record count, or empty while a leader does not respond. */

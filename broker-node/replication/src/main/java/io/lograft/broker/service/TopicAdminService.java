@@ -1,11 +1,12 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.service.policy.TopicPolicyGuard;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.control.DeletedTopicNames;
 import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -18,7 +19,6 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,21 +120,23 @@ public final class TopicAdminService {
                 () -> topic(name, partitionCount, replicationFactor, settings, validateOnly));
     }
 
-    /**
-     * Creates a topic that a client has merely asked for. If a deleted topic of this name can be restored, the new one gets as many
-     * partitions. Then a key keeps its partition through the restore, even at a producer that does not refresh its metadata.
-     */
+    /** Creates a topic that a client has merely asked for, with the defaults. */
     public CompletableFuture<MetadataCommandReply> createAutomatically(String name) {
-        int partitionCount = image.get().remote().deletedTopics().values().stream()
-                .filter(deleted ->
-                        !deleted.isPurging() && deleted.topic().name().equals(name))
-                .max(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
-                .map(DeletedTopicRecord::partitionCount)
-                .orElse(0);
-        // A client asks again and again while it waits for a mirror's topic, which must not fill the metadata log.
-        return MirrorOwnership.checkNewName(image.get(), name)
+        return createAutomatically(name, 0, Map.of(), false);
+    }
+
+    /** Creates a topic that no user has asked for. It never takes the name of a deleted topic that can be restored. */
+    public CompletableFuture<MetadataCommandReply> createAutomatically(
+            String name, int partitionCount, Map<String, String> settings, boolean validateOnly) {
+        ClusterImage now = image.get();
+        // A client asks again and again while it waits for a mirror or a restore, which must not fill the metadata log.
+        return MirrorOwnership.checkNewName(now, name)
+                .or(() -> DeletedTopicNames.checkAutomaticCreation(now, name))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> create(name, partitionCount, 0, Map.of(), false));
+                .orElseGet(() -> submit(name, settings, List.of(), () -> {
+                    MetadataCommand.CreateTopic create = topic(name, partitionCount, 0, settings, validateOnly);
+                    return now.supports(Feature.AUTOMATIC_CREATIONS) ? create.automatic() : create;
+                }));
     }
 
     /** Creates a topic with an explicit replica list for each partition, preferred leader first. */

@@ -16,6 +16,7 @@ import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -142,6 +143,15 @@ final class DeadLetterGuardTest {
                 .containsEntry("remote.storage.enable", "true")
                 .containsEntry("remote.upload.interval.ms", "10000");
         assertThat(topics.requiredChanges(QUEUE, List.of("scans", "jobs"))).isEmpty();
+    }
+
+    @Test
+    void aMissingTopicIsNotCreatedWhileTheDeletedOneCanBeRestored() {
+        bench.createTopic(LETTERS, Map.of("remote.storage.enable", "true"));
+        bench.cluster.await(bench.cluster.metadata.submit(new MetadataCommand.DeleteTopic(LETTERS, Optional.empty())));
+
+        assertThat(set("admin", Map.of(TOPIC, LETTERS)).message()).contains("topic purge " + LETTERS);
+        assertThat(bench.cluster.metadata.image().topic(LETTERS)).isEmpty();
     }
 
     @Test

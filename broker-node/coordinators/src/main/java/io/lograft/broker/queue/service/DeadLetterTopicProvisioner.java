@@ -42,7 +42,7 @@ public record DeadLetterTopicProvisioner(
                     EffectiveSettingResolver.values(settings.newTopicLayers(now, DeadLetterTopicConfigRules.FIXED)),
                     settingsOf(now, sources));
             own.putAll(DeadLetterTopicConfigRules.FIXED);
-            return topics.create(name, 1, 0, own, isValidateOnly)
+            return topics.createAutomatically(name, 1, own, isValidateOnly)
                     .thenApply(
                             reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? MetadataCommandReply.OK : reply);
         }

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
-import io.lograft.access.Operation;
-import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
@@ -63,17 +61,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
 
     @Override
     public void restoreTopic(RestoreTopicRequest request, StreamObserver<RestoreTopicResponse> client) {
-        // An exchange takes a topic from its clients, and its records leave the protection of their ACLs.
-        Resource holder = Resource.topic(request.getName());
-        boolean mayExchange = GrpcCallerContext.current()
-                .map(caller -> caller.may(Operation.READ, holder) && caller.may(Operation.DELETE, holder))
-                .orElse(true);
-        TopicRestore.NameConflict conflict =
-                mayExchange ? TopicRestore.NameConflict.EXCHANGE : TopicRestore.NameConflict.REFUSE;
-        serveById(
-                client,
-                request.getTopicId(),
-                id -> topics.restore(request.getName(), id, request.getNewName(), conflict));
+        serveById(client, request.getTopicId(), id -> topics.restore(request.getName(), id, request.getNewName()));
     }
 
     @Override

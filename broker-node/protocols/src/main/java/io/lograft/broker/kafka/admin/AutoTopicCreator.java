@@ -6,8 +6,8 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
-import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.DeletedTopicNames;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -80,7 +80,7 @@ public final class AutoTopicCreator {
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.createAutomatically(name);
-            // A policy, a mirror and a lack of brokers refuse before the batch is sent.
+            // A policy, a mirror, a deleted topic and a lack of brokers refuse before the batch is sent.
             if (created.state() == Future.State.SUCCESS
                     && REFUSALS.contains(created.resultNow().error())) {
                 inFlight.remove(name);
@@ -114,7 +114,7 @@ public final class AutoTopicCreator {
             return Errors.LEADER_NOT_AVAILABLE;
         }
         // Only after this code does a client keep asking, and so notice a restore or a mirror's copy.
-        return refusal.error() == ErrorCode.TOPIC_READ_ONLY || TopicPolicyGuard.isReservation(refusal, name)
+        return refusal.error() == ErrorCode.TOPIC_READ_ONLY || refusal.equals(DeletedTopicNames.refusal(name))
                 ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                 : Errors.POLICY_VIOLATION;
     }

@@ -79,12 +79,6 @@ public final class MetadataHandler implements KafkaRequestHandler {
             }
             omitUnresolvedIds(response);
         }
-        long wallMs = call.caller().authorizer().clock().wallMs();
-        for (MetadataResponseTopic topic : response.topics()) {
-            image.topic(KafkaMetadataView.topicId(topic.topicId()))
-                    .filter(sent -> topic.errorCode() == Errors.NONE.code())
-                    .ifPresent(sent -> call.connection().cachedTopics().described(sent, wallMs));
-        }
         call.respond(response);
     }
 

@@ -16,7 +16,6 @@ import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Failure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -334,10 +333,5 @@ public final class KafkaAuthenticator {
             GrpcOnKafkaPortDetector.after(connection, identity)
                     .ifPresent(detour -> connection.pipeline().addBefore(frames.name(), null, detour));
         }
-    }
-
-    /** Returns the metadata by which this connection's requests are authorized. */
-    ClusterImage image() {
-        return authorizer.image();
     }
 }

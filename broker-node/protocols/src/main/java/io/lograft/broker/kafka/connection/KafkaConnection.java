@@ -54,7 +54,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetchSession fetchSession = new IncrementalFetchSession(SESSION_PARTITIONS_MAX);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final CachedTopicTracker cachedTopics = new CachedTopicTracker();
     private final UnreadResponseTimer unread = new UnreadResponseTimer();
     private ChannelHandlerContext context;
     private final RequestQuotaThrottle throttle = new RequestQuotaThrottle(
@@ -155,11 +154,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public IncrementalFetchSession fetchSession() {
         return fetchSession;
-    }
-
-    @Override
-    public CachedTopicTracker cachedTopics() {
-        return cachedTopics;
     }
 
     @Override
@@ -345,10 +339,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         begin();
     }
 
-    /** Only a connection with an unread response, or with a topic that may lose its name, has a timer. */
+    /** Only a connection with an unread response has a timer. */
     private void watchIfNeeded() {
         boolean hasUnread = unread.sample(context.channel());
-        if (!isWatchScheduled && isOpen() && (hasUnread || cachedTopics.isWatching())) {
+        if (!isWatchScheduled && isOpen() && hasUnread) {
             isWatchScheduled = true;
             context.executor().schedule(this::watch, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
         }
@@ -356,13 +350,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     private void watch() {
         isWatchScheduled = false;
-        // A client would send an unanswered request again, and could write its records twice.
-        if (isOpen()
-                && calls.isEmpty()
-                && !unread.sample(context.channel())
-                && cachedTopics.hasOutdatedTopic(authenticator.image())) {
-            end("a topic that it has written to was replaced by a restore");
-        }
         watchIfNeeded();
     }
 

@@ -75,9 +75,6 @@ public final class KafkaRequestContext {
         /** Returns the connection's fetch session. Only the fetch that is being served may use it. */
         IncrementalFetchSession fetchSession();
 
-        /** Returns what the client may have cached about topics. Network loop only. */
-        CachedTopicTracker cachedTopics();
-
         /** Returns for how long the client has taken no byte of the responses that wait for it. Any thread. */
         long unreadMs();
 

@@ -3,7 +3,6 @@ package io.lograft.broker.kafka.produce;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.kafka.connection.CachedTopicTracker;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
@@ -14,26 +13,18 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
-import io.lograft.model.ReplacedNames;
-import io.lograft.model.TopicId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordFault;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -59,10 +50,6 @@ public final class ProduceHandler implements KafkaRequestHandler {
     private final ProduceBatchDispatcher.Environment intakes;
     private final ProduceLimits limits;
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile RestorableNames restorable = new RestorableNames(Map.of(), Set.of());
-
-    /** The names of the deleted topics that can be restored, and the metadata that they are taken from. */
-    private record RestorableNames(Map<TopicId, DeletedTopicRecord> deleted, Set<String> names) {}
 
     public ProduceHandler(KafkaMetadataView cluster, ProduceBatchDispatcher.Environment intakes, ProduceLimits limits) {
         this.cluster = cluster;
@@ -80,7 +67,6 @@ public final class ProduceHandler implements KafkaRequestHandler {
         ResultCollector results = new ResultCollector(call, request);
         int index = 0;
         for (TopicProduceData topic : request.topicData()) {
-            boolean isCacheOutdated = isCacheOutdated(call, topic, request.acks());
             for (PartitionProduceData data : topic.partitionData()) {
                 int at = index++;
                 Optional<Failure> refusal = refusal(call.caller(), transactionalId, topic, data);
@@ -97,16 +83,9 @@ public final class ProduceHandler implements KafkaRequestHandler {
                 } else if (!(data.records() instanceof MemoryRecords records)
                         || !records.buffer().hasRemaining()) {
                     results.take(at, Errors.INVALID_RECORD, "the request has no records for the partition");
-                } else if (isCacheOutdated) {
-                    intake.refuseUnread(
-                            cluster.partition(topic.name(), topic.topicId(), data.index()),
-                            ErrorCode.NOT_LEADER,
-                            "topic " + topic.name() + " was restored, so its partitions may have changed",
-                            (outcome, appendTimeMs) -> results.take(at, outcome, appendTimeMs));
                 } else {
                     ByteBuffer bytes = copyIfSmall(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
-                    String name = topic.name();
                     ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                             partition,
                             bytes,
@@ -121,67 +100,13 @@ public final class ProduceHandler implements KafkaRequestHandler {
                                     : batch.inTransaction(
                                             transactionalId, KafkaProtocolConstants.flow(call.api(), call.version())),
                             Optional.of(call.caller()),
-                            (outcome, appendTimeMs) ->
-                                    results.take(at, forReplacedTopic(outcome, partition, name), appendTimeMs));
+                            (outcome, appendTimeMs) -> results.take(at, outcome, appendTimeMs));
                 }
             }
         }
         if (index == 0) {
             results.end();
         }
-    }
-
-    /** A request by id has no names, and its client notices by the id that the topic is another one. */
-    private boolean isCacheOutdated(KafkaRequestContext call, TopicProduceData requested, short acks) {
-        if (call.version() >= FIRST_VERSION_WITH_TOPIC_IDS) {
-            return false;
-        }
-        ClusterImage image = cluster.image();
-        Optional<TopicImage> topic = image.topic(requested.name());
-        if (topic.isEmpty()) {
-            return false;
-        }
-        CachedTopicTracker cached = call.connection().cachedTopics();
-        if (restorableNames(image).contains(requested.name())) {
-            cached.wroteToReplaceable(topic.get());
-        }
-        // A producer with acks=0 would lose the records, so it is only disconnected.
-        return acks != 0
-                && cached.refusesWrite(
-                        topic.get(), call.caller().authorizer().clock().wallMs());
-    }
-
-    @SuppressWarnings("ReferenceEquality") // An image shares its unchanged parts with the one before.
-    private Set<String> restorableNames(ClusterImage image) {
-        Map<TopicId, DeletedTopicRecord> deleted = image.remote().deletedTopics();
-        RestorableNames known = restorable;
-        if (known.deleted() != deleted) {
-            known = new RestorableNames(
-                    deleted,
-                    deleted.values().stream()
-                            .filter(topic -> !topic.isPurging())
-                            .map(topic -> topic.topic().name())
-                            .collect(Collectors.toSet()));
-            restorable = known;
-        }
-        return known.names();
-    }
-
-    /**
-     * Reports a topic as unknown if a restore has taken its name. A producer that still has its id then asks for
-     * metadata, and sends the batch to the restored topic.
-     */
-    private ProduceOutcome forReplacedTopic(ProduceOutcome outcome, PartitionId partition, String requestedName) {
-        if (outcome instanceof ProduceOutcome.Refused refused
-                && refused.code() == ErrorCode.TOPIC_READ_ONLY
-                && cluster.image()
-                        .topic(partition.topic())
-                        .filter(topic -> ReplacedNames.isReplaced(topic.name())
-                                && !topic.name().equals(requestedName))
-                        .isPresent()) {
-            return new ProduceOutcome.Refused(ErrorCode.UNKNOWN_TOPIC, refused.message(), Optional.empty(), -1);
-        }
-        return outcome;
     }
 
     /**

@@ -15,7 +15,6 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
-import io.lograft.metadata.control.TopicNameExchange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -43,16 +42,6 @@ public final class TopicRestore {
     /** As above. The offsets need the topic's leaders, which first catch up from remote storage. */
     private static final long OFFSETS_WAIT_MS = 7_000;
 
-    /** After a day, the leaders may have forgotten which records of a replaced topic were copied. */
-    private static final long REPEATABLE_MS = 86_400_000;
-
-    /** What a restore does if another topic has the deleted topic's name. */
-    public enum NameConflict {
-        REFUSE,
-        /** The other topic is renamed, as {@link TopicNameExchange} describes. */
-        EXCHANGE
-    }
-
     private final RestoreContext context;
     private final TaskQueue requests;
     private final GroupOffsetRestorer offsets;
@@ -71,12 +60,11 @@ public final class TopicRestore {
      *
      * @param newName empty for the name that it had
      */
-    public CompletableFuture<RestoreTopicResponse> restore(
-            String name, Optional<TopicId> id, String newName, NameConflict conflict) {
-        return requests.supply(() -> undelete(name, id, newName, conflict));
+    public CompletableFuture<RestoreTopicResponse> restore(String name, Optional<TopicId> id, String newName) {
+        return requests.supply(() -> undelete(name, id, newName));
     }
 
-    private RestoreTopicResponse undelete(String name, Optional<TopicId> id, String newName, NameConflict conflict) {
+    private RestoreTopicResponse undelete(String name, Optional<TopicId> id, String newName) {
         if (!newName.equals(name) && ReplacedNames.isReplaced(newName)) {
             throw new RequestFailedException(ErrorCode.INVALID_TOPIC_NAME, ReplacedNames.whyReserved(newName));
         }
@@ -91,34 +79,14 @@ public final class TopicRestore {
                 chosen,
                 context.random().getAsLong(),
                 keepsName ? "" : newName,
-                !before.supports(Feature.RESTORE_EPOCHS) ? 0 : context.clock().wallMs(),
-                keepsName && conflict == NameConflict.EXCHANGE && before.supports(Feature.TOPIC_INCARNATIONS));
+                !before.supports(Feature.RESTORE_EPOCHS) ? 0 : context.clock().wallMs());
         context.submit(new MetadataCommand.RestoreFromStorage(step));
         return report(chosen, name, before);
     }
 
-    /**
-     * Returns the one deleted topic of this name. If there is none, it returns the topic that has just taken the name
-     * back from another one, so that a repeated command can finish copying that one's records.
-     */
+    /** Returns the one deleted topic of this name. */
     public CompletableFuture<TopicId> find(String name) {
-        return requests.supply(() -> {
-            ClusterImage image = context.currentImage();
-            return image.topic(name)
-                    .filter(topic -> !image.remote().hasRestorable(name)
-                            && !isRestoredLongAgo(topic)
-                            && replacedBy(topic, image).isPresent())
-                    .map(TopicImage::id)
-                    .orElseGet(() -> choose(image, name, Optional.empty()));
-        });
-    }
-
-    private boolean isRestoredLongAgo(TopicImage topic) {
-        return context.clock().wallMs() - topic.growth().resumedMs() >= REPEATABLE_MS;
-    }
-
-    private static Optional<TopicImage> replacedBy(TopicImage restored, ClusterImage image) {
-        return image.topic(ReplacedNames.of(restored.name(), restored.id(), restored.incarnation()));
+        return requests.supply(() -> choose(context.currentImage(), name, Optional.empty()));
     }
 
     /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */
@@ -145,11 +113,6 @@ public final class TopicRestore {
                                 RestoreMetadataCommandHandler.asDeletedTopic(topic),
                                 image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
-        replacedBy(topic, image)
-                .ifPresent(replaced -> report.setReplacedTopic(replaced.name())
-                        .setIsReplacedLongAgo(isRestoredLongAgo(topic))
-                        .addNotes("the topic that had the name " + name + " meanwhile is now the read-only topic "
-                                + replaced.name()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return report.setIsComplete(true).build();
         }

@@ -193,8 +193,7 @@ final class LostClusterTest {
 
         RecordedOffsets coordinators = new RecordedOffsets();
         TopicRestore topics = new TopicRestore(RestoreRig.context(second), coordinators);
-        var restored = RestoreRig.outcome(
-                second, topics.restore("orders", Optional.empty(), "", TopicRestore.NameConflict.REFUSE));
+        var restored = RestoreRig.outcome(second, topics.restore("orders", Optional.empty(), ""));
 
         assertThat(coordinators.groups.get("billing"))
                 .extracting(BackedUpGroupOffset::offset)

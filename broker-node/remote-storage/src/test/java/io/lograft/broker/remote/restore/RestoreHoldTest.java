@@ -432,7 +432,7 @@ final class RestoreHoldTest {
         RestoreRig.outcome(
                 broker(),
                 new TopicRestore(RestoreRig.context(broker()), new RecordedOffsets())
-                        .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.REFUSE));
+                        .restore("orders", Optional.empty(), ""));
         broker().cleanUpBy(expiring(false, 1_000, -1));
         broker().pass(10_000);
         takePointAt(0);

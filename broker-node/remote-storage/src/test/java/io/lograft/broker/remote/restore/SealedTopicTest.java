@@ -48,8 +48,7 @@ final class SealedTopicTest {
     }
 
     private RestoreTopicResponse restoreAs(String newName) {
-        return RestoreRig.outcome(
-                broker, restore.restore("orders", Optional.empty(), newName, TopicRestore.NameConflict.EXCHANGE));
+        return RestoreRig.outcome(broker, restore.restore("orders", Optional.empty(), newName));
     }
 
     private void assertAllComesBackAs(String name) {

@@ -250,7 +250,7 @@ final class StageRestoreTest {
         RestoreTopicResponse report = RestoreRig.outcome(
                 broker,
                 new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
-                        .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE));
+                        .restore("orders", Optional.empty(), ""));
 
         assertThat(report.getGroupsAtRisk(0).getRewindToList())
                 .containsExactly(
@@ -448,7 +448,6 @@ final class StageRestoreTest {
     private RestoreTopicResponse restore(String name, TopicId id) {
         return RestoreRig.outcome(
                 broker,
-                new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
-                        .restore(name, Optional.of(id), "", TopicRestore.NameConflict.EXCHANGE));
+                new TopicRestore(RestoreRig.context(broker), new RecordedOffsets()).restore(name, Optional.of(id), ""));
     }
 }

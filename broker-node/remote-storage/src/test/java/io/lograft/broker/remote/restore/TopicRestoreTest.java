@@ -52,7 +52,7 @@ final class TopicRestoreTest {
     }
 
     private RestorableTopic restoreAs(Optional<TopicId> id, String newName) {
-        return RestoreRig.outcome(broker, restore.restore("orders", id, newName, TopicRestore.NameConflict.REFUSE))
+        return RestoreRig.outcome(broker, restore.restore("orders", id, newName))
                 .getTopic();
     }
 
@@ -149,41 +149,13 @@ final class TopicRestoreTest {
     }
 
     @Test
-    void theNameFindsATopicThatHasReplacedAnotherForADay() {
-        createAgain();
-        RestoreRig.outcome(broker, restore.restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE));
-
-        assertThat(RestoreRig.outcome(broker, restore.find("orders"))).isEqualTo(ORDERS.topic());
-
-        assertThat(isReplacedLongAgo()).isFalse();
-
-        broker.clockAheadMs += 86_400_000;
-        assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.find("orders")))
-                .hasMessageContaining("no deleted topic has its name");
-        assertThat(isReplacedLongAgo()).isTrue();
-    }
-
-    private boolean isReplacedLongAgo() {
-        var repeated = restore.restore("orders", Optional.of(ORDERS.topic()), "", TopicRestore.NameConflict.EXCHANGE);
-        return RestoreRig.outcome(broker, repeated).getIsReplacedLongAgo();
-    }
-
-    @Test
-    void itTakesItsNameBackAndARepeatedCallNamesTheReplacedTopicToo() {
+    void anotherTopicKeepsTheNameAndTheRefusalNamesTheWayOut() {
         createAgain();
 
-        for (int call = 0; call < 2; call++) {
-            String replaced = RestoreRig.outcome(
-                            broker,
-                            restore.restore(
-                                    "orders", Optional.of(ORDERS.topic()), "", TopicRestore.NameConflict.EXCHANGE))
-                    .getReplacedTopic();
-            assertThat(broker.image().topic(replaced).orElseThrow().id()).isEqualTo(OTHER);
-        }
-        broker.pass(3_000);
+        assertRefused(Optional.empty(), ErrorCode.TOPIC_ALREADY_EXISTS, "topic restore orders --as NEW");
 
-        assertThat(broker.image().topic("orders").orElseThrow().id()).isEqualTo(ORDERS.topic());
-        assertThat(broker.readFrom(15)).isEqualTo(range(15, 60));
+        assertThat(broker.image().topic("orders").orElseThrow().id()).isEqualTo(OTHER);
+        assertThat(broker.image().remote().isRestorable(ORDERS.topic())).isTrue();
     }
 
     @Test
@@ -245,8 +217,7 @@ final class TopicRestoreTest {
                 RestoreBucketLister.retrying(hanging, real.loop()::delay),
                 real.loop(),
                 real.random());
-        var report = new TopicRestore(context, new RecordedOffsets())
-                .restore("orders", Optional.empty(), "", TopicRestore.NameConflict.EXCHANGE);
+        var report = new TopicRestore(context, new RecordedOffsets()).restore("orders", Optional.empty(), "");
         broker.pass(4_000);
 
         assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));

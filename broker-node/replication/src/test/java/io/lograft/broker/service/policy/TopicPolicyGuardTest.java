@@ -53,17 +53,33 @@ final class TopicPolicyGuardTest {
     }
 
     @Test
-    void anAutomaticTopicHasThePartitionsOfTheDeletedOneThatCanBeRestored() {
-        topics.create("tiered", 6, 1, Map.of("remote.storage.enable", "true"), false)
-                .join();
+    void noTopicIsCreatedAutomaticallyUnderTheNameOfOneThatCanBeRestored() {
+        createWithRemoteStorage("tiered");
         topics.create("plain", 6, 1, Map.of(), false).join();
-        for (String name : List.of("tiered", "plain")) {
-            topics.delete(name, Optional.empty()).join();
-            topics.createAutomatically(name).join();
-        }
+        topics.delete("tiered", Optional.empty()).join();
+        topics.delete("plain", Optional.empty()).join();
+        long index = world.image().index();
 
-        assertThat(world.image().topic("tiered").orElseThrow().partitions()).hasSize(6);
-        assertThat(world.image().topic("plain").orElseThrow().partitions()).hasSize(1);
+        MetadataCommandReply refusal = topics.createAutomatically("tiered").join();
+
+        assertThat(refusal.message()).contains("topic restore tiered", "topic purge tiered");
+        assertThat(world.image().index()).as("the refusal is not logged").isEqualTo(index);
+        assertThat(topics.createAutomatically("plain").join().isOk()).isTrue();
+        create("tiered", 1, 1, Map.of());
+    }
+
+    @Test
+    void aBrokerThatHasNotSeenTheDeletedTopicDoesNotCreateItsNameAutomatically() {
+        ClusterImage outdated = world.image();
+        createWithRemoteStorage("orders");
+        topics.delete("orders", Optional.empty()).join();
+
+        MetadataCommandReply reply = new TopicAdminService(controller, ConfiguredTopicDefaults.STANDARD, () -> outdated)
+                .createAutomatically("orders")
+                .join();
+
+        assertThat(reply.message()).contains("topic purge orders");
+        assertThat(world.image().topic("orders")).isEmpty();
     }
 
     @ParameterizedTest

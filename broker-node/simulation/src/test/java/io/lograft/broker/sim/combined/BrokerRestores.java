@@ -117,7 +117,7 @@ final class BrokerRestores {
     }
 
     CompletableFuture<RestoreTopicResponse> restoreTopic(String name, TopicId id, String newName) {
-        return topics.restore(name, Optional.of(id), newName, TopicRestore.NameConflict.EXCHANGE);
+        return topics.restore(name, Optional.of(id), newName);
     }
 
     CompletableFuture<RestoreClusterResponse> restoreCluster(RestoreClusterRequest request) {

@@ -7,7 +7,6 @@ import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
-import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -181,7 +180,7 @@ final class Ledger {
                     && RestoreMetadataCommandHandler.isNew(before, topic.id());
             if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
                 undeletions.merge(topic.id(), 1, Integer::sum);
-                requireExchange(before, now, topic);
+                requireNewIncarnation(before, topic);
                 renamedEpochs.put(topic.id(), topic.growth().renamedEpochs());
                 run.tally()
                         .count(
@@ -215,8 +214,8 @@ final class Ledger {
         }
     }
 
-    /** A restore gives a new incarnation. A topic that had the name stays, so the audits still need its records. */
-    private void requireExchange(ClusterImage before, ClusterImage now, TopicImage restored) {
+    /** A restore gives a new incarnation. It never takes the name of another topic. */
+    private void requireNewIncarnation(ClusterImage before, TopicImage restored) {
         if (restored.incarnation()
                 <= before.remote()
                         .deletedTopics()
@@ -227,9 +226,6 @@ final class Ledger {
             run.fail(Invariant.DELETION_LOSES_NOTHING, restored.name() + " is back in its former incarnation");
         }
         before.topic(restored.name())
-                .filter(holder -> now.topic(holder.id())
-                        .filter(topic -> ReplacedNames.isReplaced(topic.name()))
-                        .isEmpty())
                 .ifPresent(holder ->
                         run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore has taken " + holder.toRecord()));
     }
@@ -305,7 +301,7 @@ final class Ledger {
         return kinds.get(partition.topic());
     }
 
-    /** Returns true if a restore has renamed or exchanged the partition's topic since this leader epoch. */
+    /** Returns true if a restore has renamed the partition's topic since this leader epoch. */
     boolean isRenamedSince(PartitionId partition, int leaderEpoch) {
         List<Integer> epochs = renamedEpochs.getOrDefault(partition.topic(), List.of());
         return partition.partition() < epochs.size() && epochs.get(partition.partition()) > leaderEpoch;

@@ -27,7 +27,6 @@ record Tally(Map<Tally.Event, Long> counts) {
         RESTORED_WHILE_SEALED(30),
         RESTORED_FROM_UPLOADS(30),
         TOPIC_RESTORED_AS_ANOTHER(50),
-        TOPICS_EXCHANGED(30),
         CLUSTER_LOST,
         RESTORED_CLUSTER_LOST(50),
         MANIFEST_LOST(30),

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Deletes one topic after the other. It then restores the topic, or creates a new one with its name. After clients have
- * used that one, it may restore the deleted one in its place, or beside it under another name.
+ * used that one, it may restore the deleted one beside it under another name.
  */
 final class TopicOperator implements CombinedPart {
     private final CombinedRun run;
@@ -59,8 +59,6 @@ final class TopicOperator implements CombinedPart {
         cluster.after(world.between(0, world.chance(0.3) ? 100 : 4_000), () -> {
             if (world.chance(0.55)) {
                 restore(name, id, "");
-            } else if (world.chance(0.4)) {
-                recreate(name, () -> cluster.after(world.between(0, 2_000), () -> restore(name, id, "")));
             } else {
                 recreate(name, world.chance(0.5) ? this::next : () -> restore(name, id, name + "." + id.low()));
             }
@@ -97,9 +95,6 @@ final class TopicOperator implements CombinedPart {
                 return;
             }
             run.tally().count(newName.isEmpty() ? Tally.Event.TOPIC_RESTORED : Tally.Event.TOPIC_RESTORED_AS_ANOTHER);
-            if (!reply.get().getReplacedTopic().isEmpty()) {
-                run.tally().count(Tally.Event.TOPICS_EXCHANGED);
-            }
             if (!reply.get().getIsComplete() || reply.get().getGroupsAtRiskCount() > 0) {
                 run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore of " + name + " reports " + reply.get());
             }
