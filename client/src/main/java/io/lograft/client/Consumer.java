@@ -512,6 +512,8 @@ public final class Consumer implements AutoCloseable {
     /**
      * Fetches the group's committed offsets from the coordinator, omitting partitions without one. Waits for
      * transactions that have offsets pending in these partitions.
+     *
+     * <p>For a day after a failover or a restore, a partition without an offset gets that of its first record.
      */
     public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
         lifecycle.enter();

@@ -51,7 +51,7 @@ final class GroupOffsetImporter {
         Map<TopicPartition, KafkaConsumerOffsetsReader.Commit> missing = positions(offsets);
         int count = missing.size();
         try (Consumer consumer = cluster.consumer(group)) {
-            missing.keySet().removeAll(consumer.committed(offsets.keySet()).keySet());
+            missing.keySet().removeAll(cluster.admin().groups().committed(group).keySet());
             Map<TopicPartition, String> refused = commit(consumer, missing);
             return new Result(
                     group,

@@ -319,7 +319,8 @@ final class MirrorMetadataCodec {
                 .setMirror(complete.mirror())
                 .setAttempt(complete.attempt())
                 .setState(state(complete.state()))
-                .setEndsMirror(complete.endsMirror());
+                .setEndsMirror(complete.endsMirror())
+                .setWallMs(complete.wallMs());
         complete.endOffsets()
                 .forEach((topic, ends) ->
                         stored.addTopicsBuilder().setTopicId(bytes(topic)).addAllEndOffsets(ends));
@@ -336,7 +337,8 @@ final class MirrorMetadataCodec {
                 state(stored.getState()),
                 ends(stored.getTopicsList()),
                 stored.getEndsMirror(),
-                ends(stored.getSourceEndsList()));
+                ends(stored.getSourceEndsList()),
+                stored.getWallMs());
     }
 
     private static SortedMap<TopicId, List<Long>> ends(List<AlterMirror.TopicEnds> stored) {

@@ -122,7 +122,9 @@ public enum Feature {
             10, "names that are kept for mirrors, queues that move before their topics, `mirror alter --exclude`"),
 
     /** Below this version, only the broker that is asked checks the name, in the metadata that it has. */
-    AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name");
+    AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name"),
+    /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
+    EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore");
 
     private final int version;
     private final String description;

@@ -2,6 +2,7 @@ package io.lograft.metadata.command;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
@@ -363,6 +364,9 @@ public sealed interface MetadataCommand {
             }
             if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
                 return Feature.UNCONFIRMED_METADATA;
+            }
+            if (key.equals(GroupSettingTable.EARLIEST_RESET.key())) {
+                return Feature.EARLIEST_RESET;
             }
             if (BalanceSettingTable.has(key)) {
                 return Feature.HEALING;

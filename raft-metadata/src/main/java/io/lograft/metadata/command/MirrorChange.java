@@ -60,6 +60,7 @@ public sealed interface MirrorChange {
      * offsets jump.
      *
      * @param sourceEnds of the topics that are so far behind that the jump must begin at the source's last known ends
+     * @param wallMs from when on groups without an offset start at the first record; 0 below {@link Feature#EARLIEST_RESET}
      */
     record Complete(
             String mirror,
@@ -67,7 +68,8 @@ public sealed interface MirrorChange {
             TopicLink.State state,
             SortedMap<TopicId, List<Long>> endOffsets,
             boolean endsMirror,
-            SortedMap<TopicId, List<Long>> sourceEnds)
+            SortedMap<TopicId, List<Long>> sourceEnds,
+            long wallMs)
             implements ProgressChange {}
 
     /** Removes an attempt whose changes at the source are undone. */

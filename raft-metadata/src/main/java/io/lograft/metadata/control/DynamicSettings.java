@@ -7,6 +7,8 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
+import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -54,6 +56,22 @@ public final class DynamicSettings {
     /** A group's own value of a setting; empty if the broker's value applies. */
     public static <T> Optional<T> ofGroup(ClusterImage image, String groupId, Setting<T> setting) {
         return setting.ofGroup(image.settings(SettingsOwner.group(groupId)));
+    }
+
+    /**
+     * Returns the record that begins an {@link EarliestResetPeriod} for these topics, and keeps one that still runs.
+     * There is none for the time 0.
+     */
+    static List<MetadataRecord> beginEarliestReset(ClusterImage image, long wallMs, Set<String> topics) {
+        if (wallMs == 0 || topics.isEmpty() || !image.supports(Feature.EARLIEST_RESET)) {
+            return List.of();
+        }
+        EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs, topics);
+        SortedMap<String, String> settings = new TreeMap<>(image.settings(SettingsOwner.ALL_BROKERS));
+        settings.put(
+                GroupSettingTable.EARLIEST_RESET.key(),
+                image.earliestReset(wallMs).map(begun::and).orElse(begun).toString());
+        return List.of(new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings));
     }
 
     /** Returns true for a key under which a broker copies a value from its file into the metadata. */
@@ -156,6 +174,7 @@ public final class DynamicSettings {
     /** Returns true for a setting that changes at run time, but not for a single broker. */
     public static boolean isOnlyForAllBrokers(Setting<?> setting) {
         return setting.change() == Setting.Change.FOR_ALL_BROKERS
+                || setting.equals(GroupSettingTable.EARLIEST_RESET)
                 || setting.equals(RetentionSettingTable.DELETIONS_PAUSED)
                 || setting.equals(RetentionSettingTable.UNCONFIRMED_METADATA);
     }
@@ -190,6 +209,9 @@ public final class DynamicSettings {
         }
         if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
             return Optional.of(Feature.UNCONFIRMED_METADATA);
+        }
+        if (key.equals(GroupSettingTable.EARLIEST_RESET.key())) {
+            return Optional.of(Feature.EARLIEST_RESET);
         }
         if (KafkaCompatibilitySettingTable.isOfKafka44(key)) {
             return Optional.of(Feature.KAFKA_4_4_SETTINGS);

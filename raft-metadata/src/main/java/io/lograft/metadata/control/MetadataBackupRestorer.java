@@ -11,6 +11,8 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -67,21 +69,25 @@ public final class MetadataBackupRestorer {
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         old.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(seconds)));
-        records.addAll(pauseOfDeletions(old));
+        records.addAll(settingsAfterRestore(old, wallMs));
         return old.apply(index, records);
     }
 
     /**
-     * The pause is a dynamic setting, so it needs no newer metadata version than those do. Voters of earlier builds
-     * store it and apply its removal like all others, without knowing the key.
+     * Pauses deletions, and begins an {@link EarliestResetPeriod}. Both are dynamic settings, so they need no newer metadata
+     * version than those do. Voters of earlier builds store and remove them like all others, without knowing the keys.
      */
-    private static List<MetadataRecord> pauseOfDeletions(ClusterImage old) {
+    private static List<MetadataRecord> settingsAfterRestore(ClusterImage old, long wallMs) {
         SortedMap<String, String> settings = new TreeMap<>(old.settings(SettingsOwner.ALL_BROKERS));
         settings.put(RetentionSettingTable.DELETIONS_PAUSED.key(), "true");
-        MetadataRecord pause = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
+        settings.put(
+                GroupSettingTable.EARLIEST_RESET.key(),
+                EarliestResetPeriod.from(wallMs).toString());
+        MetadataRecord changed = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
         return old.supports(Feature.DYNAMIC_SETTINGS)
-                ? List.of(pause)
-                : List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.DYNAMIC_SETTINGS.version()), pause);
+                ? List.of(changed)
+                : List.of(
+                        new MetadataRecord.ClusterRecord(old.clusterId(), Feature.DYNAMIC_SETTINGS.version()), changed);
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Handles the metadata commands of a mirror's change-over: a promotion or failover, which makes the topics that were
@@ -95,6 +96,14 @@ final class MirrorChangeOverHandler {
             }
             records.addAll(advanced.records());
             stillFrozen.remove(image.topic(topic.getKey()).orElseThrow().name());
+        }
+        if (change.state() == TopicLink.State.FAILED_OVER
+                || !mirror.selection().groups().isEmpty()) {
+            // Only a promotion that copies all groups is sure to have brought every offset along.
+            Set<String> names = change.endOffsets().keySet().stream()
+                    .map(id -> image.topic(id).orElseThrow().name())
+                    .collect(Collectors.toSet());
+            records.addAll(DynamicSettings.beginEarliestReset(image, change.wallMs(), names));
         }
         MirrorProgress after = progress.with(Optional.empty());
         if (change.endsMirror()) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -48,20 +49,25 @@ public final class RestoreMetadataCommandHandler {
         };
     }
 
-    /** Notes the time in the restored topic, so that retention waits for its readers. */
+    /**
+     * Notes the time in the restored topic, so that retention waits for its readers. Their offsets may have expired or
+     * been lost since the deletion, so a missing one means the first record.
+     */
     private static MetadataCommandResult resumed(
             ClusterImage image, RestoreStep.Undelete step, MetadataCommandResult restored) {
         if (!image.supports(Feature.RESTORE_HOLDS)) {
             return restored;
         }
-        return new MetadataCommandResult(
-                restored.records().stream()
-                        .map(record -> record instanceof TopicRecord topic
-                                        && topic.id().equals(step.id())
-                                ? topic.with(topic.configs(), topic.growth().resumedAt(step.timeMs()))
-                                : record)
-                        .toList(),
-                restored.reply());
+        List<MetadataRecord> records = new ArrayList<>();
+        for (MetadataRecord record : restored.records()) {
+            if (record instanceof TopicRecord topic && topic.id().equals(step.id())) {
+                records.add(topic.with(topic.configs(), topic.growth().resumedAt(step.timeMs())));
+                records.addAll(DynamicSettings.beginEarliestReset(image, step.timeMs(), Set.of(topic.name())));
+            } else {
+                records.add(record);
+            }
+        }
+        return new MetadataCommandResult(records, restored.reply());
     }
 
     private static MetadataCommandResult undelete(ClusterImage image, RestoreStep.Undelete step) {

@@ -7,6 +7,8 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
@@ -191,6 +193,13 @@ public final class ClusterImage {
     public boolean isUnconfirmed() {
         return areDeletionsPaused()
                 && settings(SettingsOwner.ALL_BROKERS).containsKey(RetentionSettingTable.UNCONFIRMED_METADATA.key());
+    }
+
+    /** Returns the period in which a missing offset means the first record, unless there is none at this time. */
+    public Optional<EarliestResetPeriod> earliestReset(long wallMs) {
+        return Optional.ofNullable(settings(SettingsOwner.ALL_BROKERS).get(GroupSettingTable.EARLIEST_RESET.key()))
+                .map(GroupSettingTable.EARLIEST_RESET.values()::parse)
+                .filter(period -> !period.isOver(wallMs));
     }
 
     /** The rack that a broker has named; empty for none. */

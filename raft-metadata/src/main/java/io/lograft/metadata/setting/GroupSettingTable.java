@@ -1,6 +1,7 @@
 package io.lograft.metadata.setting;
 
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
@@ -33,6 +34,17 @@ public final class GroupSettingTable {
             .described("A group's offsets are deleted when it has had no member for this long. In a group with"
                     + " members, offsets of this age are deleted if no member subscribes to their topic."
                     + " An offset stays for longer while its record is not deleted.");
+
+    public static final Setting<EarliestResetPeriod> EARLIEST_RESET = ROWS.broker(
+                    "auto.offset.reset.earliest.until",
+                    new AllowedSettingValues.Converted<>(
+                            text(
+                                    "a time such as 2027-01-31T12:00:00Z, optionally followed by topics, with spaces between them"),
+                            EarliestResetPeriod::parse))
+            .changes(Setting.Change.ONLY_AT_RUN_TIME)
+            .described("Until this time, a group or queue without an offset starts at the first record, whatever its"
+                    + " auto.offset.reset says. A failover or a restore sets it for a day, because offsets may be lost."
+                    + " If it names no topics, it applies to all.");
 
     public static final Setting<Integer> OFFSET_METADATA_BYTES_MAX = ROWS.broker(
                     "offset.metadata.max.bytes", intsFrom(0).adjustedTo(0, 1 << 20))

@@ -359,7 +359,8 @@ final class CodecGoldenTest {
                         TopicLink.State.PROMOTED,
                         new TreeMap<>(Map.of(TOPIC, List.of(5L, 9L))),
                         true,
-                        new TreeMap<>())),
+                        new TreeMap<>(),
+                        0)),
                 new MetadataCommand.AlterMirror(new MirrorChange.Undone("old", 7)),
                 new MetadataCommand.AlterMirror(new MirrorChange.NameGroupsAtRisk("old", PROGRESS.groupsAtRisk())));
     }

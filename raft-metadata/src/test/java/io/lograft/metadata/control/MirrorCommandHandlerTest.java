@@ -263,7 +263,8 @@ class MirrorCommandHandlerTest {
                 TopicLink.State.FAILED_OVER,
                 new TreeMap<>(Map.of(ORDERS, List.of(5L, 6L))),
                 true,
-                new TreeMap<>(Map.of(ORDERS, List.of(-1L, 5 * step))));
+                new TreeMap<>(Map.of(ORDERS, List.of(-1L, 5 * step))),
+                0);
 
         accept(complete);
         accept(complete);
@@ -293,7 +294,8 @@ class MirrorCommandHandlerTest {
                 TopicLink.State.FAILED_OVER,
                 new TreeMap<>(Map.of(ORDERS, List.of(bounds.getLast() + 5, 0L))),
                 true,
-                new TreeMap<>()));
+                new TreeMap<>(),
+                0));
 
         OffsetGaps gaps = image.gapsOf(FIRST);
         assertThat(gaps.countBetween(0, gaps.floor())).isEqualTo(12 * 5);

@@ -16,6 +16,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.MetadataRevision;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
 import java.util.HashMap;
@@ -135,7 +136,7 @@ final class MetadataConflictTrackerTest {
         resumeDeletions();
         tick();
 
-        assertThat(image.settings(SettingsOwner.ALL_BROKERS)).isEmpty();
+        assertThat(image.settings(SettingsOwner.ALL_BROKERS)).containsOnlyKeys(GroupSettingTable.EARLIEST_RESET.key());
         assertThat(tracker.conflicts()).isEqualTo(MetadataConflicts.NONE);
     }
 }

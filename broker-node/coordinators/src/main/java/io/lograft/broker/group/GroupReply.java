@@ -4,10 +4,13 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The group coordinator's response to a {@link GroupRequest}. It is sent once all records that the coordinator wrote
@@ -95,10 +98,20 @@ public sealed interface GroupReply {
      *
      * @param unstable the partitions for which FetchStableOffsets is refused because a transaction has an offset
      *     pending; the caller retries
+     * @param firstRecords where consumers start in partitions whose offsets a failover or a restore may have lost
      */
-    record Offsets(SortedMap<PartitionId, CommittedOffset> offsets, Set<PartitionId> unstable) implements GroupReply {
+    record Offsets(
+            SortedMap<PartitionId, CommittedOffset> offsets,
+            Set<PartitionId> unstable,
+            Map<PartitionId, Long> firstRecords)
+            implements GroupReply {
         public Offsets {
             unstable = Set.copyOf(unstable);
+            firstRecords = Collections.unmodifiableMap(new TreeMap<>(firstRecords));
+        }
+
+        public Offsets(SortedMap<PartitionId, CommittedOffset> offsets, Set<PartitionId> unstable) {
+            this(offsets, unstable, Map.of());
         }
 
         public Offsets(SortedMap<PartitionId, CommittedOffset> offsets) {

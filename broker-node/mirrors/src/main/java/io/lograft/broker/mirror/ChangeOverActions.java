@@ -49,6 +49,8 @@ public interface ChangeOverActions {
 
     long nowMs();
 
+    long wallMs();
+
     void sleep(long ms);
 
     /** Tells the operator what the change-over waits for now. */

@@ -54,9 +54,10 @@ record ChangeOverMetadataBuilder(String mirror, long id, int broker, boolean isS
             TopicLink.State state,
             SortedMap<TopicId, List<Long>> ends,
             boolean endsMirror,
-            SortedMap<TopicId, List<Long>> sourceEnds) {
+            SortedMap<TopicId, List<Long>> sourceEnds,
+            long wallMs) {
         if (isStored) {
-            return List.of(new MirrorChange.Complete(mirror, id, state, ends, endsMirror, sourceEnds));
+            return List.of(new MirrorChange.Complete(mirror, id, state, ends, endsMirror, sourceEnds, wallMs));
         }
         List<MirrorChange> changes = new ArrayList<>();
         ends.forEach((topic, offsets) -> changes.add(new MirrorChange.Advance(topic, state, offsets)));

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverActions.Access;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
@@ -348,7 +349,11 @@ public final class MirrorChangeOver {
             try {
                 ChangeOverCompletion completion = completion();
                 actions.submit(log.complete(
-                        request.goal(), completion.endOffsets(), request.endsMirror(), completion.farSourceEnds()));
+                        request.goal(),
+                        completion.endOffsets(),
+                        request.endsMirror(),
+                        completion.farSourceEnds(),
+                        actions.image().supports(Feature.EARLIEST_RESET) ? actions.wallMs() : 0));
                 return;
             } catch (RequestFailedException failure) {
                 if (!ChangeOverRetries.mayPass(failure.code())) {

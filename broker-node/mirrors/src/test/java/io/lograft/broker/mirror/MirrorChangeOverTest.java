@@ -13,6 +13,7 @@ import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
@@ -144,6 +145,26 @@ final class MirrorChangeOverTest {
         assertThat(model.failOver().notes()).anyMatch(note -> note.startsWith("it is NOT known"));
         assertThat(model.states()).containsOnly(FAILED_OVER);
         assertThat(model.failOver().notes()).anyMatch(note -> note.startsWith("it is NOT known"));
+    }
+
+    @Test
+    void afterAFailoverAGroupWithoutAnOffsetStartsAtTheFirstRecordOfItsTopics() {
+        model.failOver("a").notes();
+
+        assertThat(model.image().earliestReset(ModelChangeOver.WALL_MS))
+                .hasValueSatisfying(period -> assertThat(period.topics()).containsExactly("a"));
+    }
+
+    @Test
+    void aPromotionLeavesTheStartToTheGroupsOnlyIfItHasCopiedAll() {
+        ModelChangeOver partial = new ModelChangeOver(
+                MetadataVersion.LATEST, new Mirror.Selection(List.of(), List.of(), List.of("billing")));
+
+        model.promote().notes();
+        partial.promote().notes();
+
+        assertThat(model.image().earliestReset(ModelChangeOver.WALL_MS)).isEmpty();
+        assertThat(partial.image().earliestReset(ModelChangeOver.WALL_MS)).isPresent();
     }
 
     private static long floor(ModelChangeOver of) {

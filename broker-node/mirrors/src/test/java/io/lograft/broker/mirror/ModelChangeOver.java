@@ -43,6 +43,7 @@ final class ModelChangeOver {
     static final String MIRROR = "old";
     static final List<String> TOPICS = List.of("a", "b");
     static final long END = 7;
+    static final long WALL_MS = 1_800_000_000_000L;
     private static final int STEPS_MAX = 2_000;
     private static final List<EventLoop> LOOPS = new ArrayList<>();
 
@@ -72,6 +73,10 @@ final class ModelChangeOver {
     }
 
     ModelChangeOver(int metadataVersion) {
+        this(metadataVersion, Mirror.Selection.ALL);
+    }
+
+    ModelChangeOver(int metadataVersion, Mirror.Selection selection) {
         metadata.useVersion(metadataVersion);
         change(new MirrorChange.Define(new Mirror(
                 MIRROR,
@@ -80,7 +85,7 @@ final class ModelChangeOver {
                         "",
                         "source",
                         Feature.OFFSET_JUMPS.isSupportedAt(metadataVersion) ? "http://registry" : ""),
-                Mirror.Selection.ALL,
+                selection,
                 0,
                 false,
                 Mirror.State.RUNNING)));
@@ -256,6 +261,11 @@ final class ModelChangeOver {
         @Override
         public long nowMs() {
             return nowMs;
+        }
+
+        @Override
+        public long wallMs() {
+            return WALL_MS + nowMs;
         }
 
         @Override

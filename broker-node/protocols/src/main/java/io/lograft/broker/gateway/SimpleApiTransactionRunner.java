@@ -78,14 +78,11 @@ final class SimpleApiTransactionRunner implements AutoCloseable {
             return false;
         }
         try (Consumer consumer = cluster.consumer(groupId, NO_COMMITS)) {
-            Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(commits.keySet());
-            commits.keySet()
-                    .forEach(partition -> reached.put(
-                            partition,
-                            committed.containsKey(partition)
-                                    ? committed.get(partition).offset()
-                                    : -1));
+            // This waits for open transactions. After a failover, its answer has first records that are no commits.
+            consumer.committed(commits.keySet());
         }
+        Map<TopicPartition, Long> committed = cluster.admin().groups().committed(groupId);
+        commits.keySet().forEach(partition -> reached.put(partition, committed.getOrDefault(partition, -1L)));
         return !isAnyBeyondReached(commits);
     }
 

@@ -18,7 +18,10 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.runtime.LogStartLookup;
+import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.group.service.MissingOffsetResolver;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
@@ -80,6 +83,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 /** Kafka's protocol in front of the replicas of a {@link FuzzedBroker}. */
 public final class ServedBroker implements AutoCloseable {
     public static final String TOPIC = "orders";
+    public static final long WALL_MS = 1_800_000_000_000L;
 
     private static final int TRANSACTION_ROUNDS = 12;
 
@@ -92,6 +96,7 @@ public final class ServedBroker implements AutoCloseable {
     private GroupCoordinatorRuntime coordinators;
     private LeaderReadinessGate leaderWaits = LeaderReadinessGate.NONE;
     private CompletableFuture<Void> adminBarrier = CompletableFuture.completedFuture(null);
+    private LogStartLookup logStarts = new PeerLogStartLookup(other -> Optional.empty());
     private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
 
     /** A command of a request about topics, with the time that it was given. */
@@ -122,6 +127,10 @@ public final class ServedBroker implements AutoCloseable {
     /** Makes the barriers of later admin requests end as this future does. */
     public void passAdminBarriersBy(CompletableFuture<Void> outcome) {
         adminBarrier = outcome;
+    }
+
+    public void findLogStartsBy(LogStartLookup lookup) {
+        logStarts = lookup;
     }
 
     public ScriptedQueues queues() {
@@ -171,7 +180,12 @@ public final class ServedBroker implements AutoCloseable {
         AtomicLong producerIds = new AtomicLong();
         EffectiveSettingResolver settings =
                 new EffectiveSettingResolver(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
-        GroupCoordinatorService groups = new GroupCoordinatorService(coordinators, offsetsTopic, barrier);
+        GroupCoordinatorService groups = new GroupCoordinatorService(
+                coordinators,
+                offsetsTopic,
+                barrier,
+                new MissingOffsetResolver(
+                        metadata::image, () -> WALL_MS, (leader, partitions) -> logStarts.at(leader, partitions)));
         TransactionCoordinatorService transactionCoordination = new TransactionCoordinatorService(
                 transactions,
                 coordinators,

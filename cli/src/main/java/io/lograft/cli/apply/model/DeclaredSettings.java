@@ -1,5 +1,6 @@
 package io.lograft.cli.apply.model;
 
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -19,6 +20,7 @@ public enum DeclaredSettings {
     private static final Set<String> STATE_KEYS = Set.of(
             RetentionSettingTable.DELETIONS_PAUSED.key(),
             RetentionSettingTable.UNCONFIRMED_METADATA.key(),
+            GroupSettingTable.EARLIEST_RESET.key(),
             QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key());
 
     /** Returns the settings of this kind by their keys, also those that a file may not have. */

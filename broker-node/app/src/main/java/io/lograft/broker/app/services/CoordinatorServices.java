@@ -5,7 +5,9 @@ import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.group.service.MissingOffsetResolver;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
@@ -42,7 +44,12 @@ public final class CoordinatorServices {
         FreshMetadataBarrier barrier = partitions.barrier();
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
         producerIds = new BrokerProducerIdAllocator(self, session)::next;
-        groups = new GroupCoordinatorService(parts.coordinators(), offsetsTopic, barrier);
+        groups = new GroupCoordinatorService(
+                parts.coordinators(),
+                offsetsTopic,
+                barrier,
+                new MissingOffsetResolver(
+                        session::image, System::currentTimeMillis, new PeerLogStartLookup(parts.peers())));
         transactionCoordinators = TransactionCoordinatorRuntime.attach(
                 new TransactionCoordinatorRuntime.Cluster(
                         self, session::image, barrier::pass, parts.peers(), transactionsTopic(parts), offsetsTopic),

@@ -10,7 +10,9 @@ import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,9 +24,14 @@ public final class GroupCoordinatorService {
     private final GroupCoordinatorRuntime coordinators;
     private final CoordinatorTopic topic;
     private final FreshMetadataBarrier barrier;
+    private final MissingOffsetResolver missingOffsets;
 
     public GroupCoordinatorService(
-            GroupCoordinatorRuntime coordinators, CoordinatorTopic topic, FreshMetadataBarrier barrier) {
+            GroupCoordinatorRuntime coordinators,
+            CoordinatorTopic topic,
+            FreshMetadataBarrier barrier,
+            MissingOffsetResolver missingOffsets) {
+        this.missingOffsets = missingOffsets;
         this.coordinators = coordinators;
         this.topic = topic;
         this.barrier = barrier;
@@ -83,6 +90,13 @@ public final class GroupCoordinatorService {
     public CompletableFuture<GroupReply> fetchStableOffsets(
             GroupRequest.FetchStableOffsets request, CompletableFuture<Void> gone) {
         return afterBarrier(request, gone);
+    }
+
+    /** Adds to fetched offsets where a consumer of these partitions must start. See {@link MissingOffsetResolver}. */
+    public CompletableFuture<GroupReply> withFirstRecords(GroupReply fetched, Set<PartitionId> partitions) {
+        return fetched instanceof GroupReply.Offsets offsets
+                ? missingOffsets.resolve(offsets, partitions)
+                : CompletableFuture.completedFuture(fetched);
     }
 
     private CompletableFuture<GroupReply> afterBarrier(GroupRequest request, CompletableFuture<Void> gone) {

@@ -10,6 +10,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.Isolation;
+import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.util.List;
 
@@ -62,9 +63,12 @@ public final class QueueSettingsResolver {
                 of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC));
     }
 
-    /** Where the queue starts in a topic. */
-    OffsetLookupQuery.Position start(ClusterImage image, String queue, long wallMs) {
-        String reset = of(image, queue, QueueSettingTable.SHARE_OFFSET_RESET);
+    /** Returns where the queue starts in a topic in which it has no state. A failover or restore may have lost that. */
+    OffsetLookupQuery.Position start(ClusterImage image, String queue, TopicId topic, long wallMs) {
+        boolean mayBeLost = image.earliestReset(wallMs)
+                .flatMap(period -> image.topic(topic).filter(found -> period.covers(found.name())))
+                .isPresent();
+        String reset = mayBeLost ? "earliest" : of(image, queue, QueueSettingTable.SHARE_OFFSET_RESET);
         return switch (reset) {
             case "earliest" -> new OffsetLookupQuery.Position.Earliest();
             case "latest" -> new OffsetLookupQuery.Position.Latest();

@@ -133,7 +133,11 @@ final class QueueStateLoader {
                 ? new OffsetLookupQuery.Position.Earliest()
                 : term.context
                         .settings()
-                        .start(term.image(), term.queue, term.loop.clock().wallMs());
+                        .start(
+                                term.image(),
+                                term.queue,
+                                term.partition.id().topic(),
+                                term.loop.clock().wallMs());
     }
 
     private void resume() {

@@ -57,6 +57,11 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     }
 
     @Override
+    public long wallMs() {
+        return context.clock().wallMs();
+    }
+
+    @Override
     public void sleep(long ms) {
         Task.sleep(ms);
     }

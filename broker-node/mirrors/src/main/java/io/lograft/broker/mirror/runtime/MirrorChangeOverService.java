@@ -164,6 +164,11 @@ final class MirrorChangeOverService {
         if (request.isFailover() && !outcome.topics().isEmpty()) {
             response.addAllNotes(notesOnOffsets(status.orElseThrow().syncStatus()));
         }
+        Set<String> writable = request.topicsIn(context.image(), link -> !link.isReadOnly());
+        context.image()
+                .earliestReset(context.clock().wallMs())
+                .filter(period -> writable.stream().anyMatch(period::covers))
+                .ifPresent(period -> response.addNotes(period.note()));
         nameGroups(
                 request,
                 request.topicsIn(

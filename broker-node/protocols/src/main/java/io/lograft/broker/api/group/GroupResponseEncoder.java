@@ -90,8 +90,15 @@ public final class GroupResponseEncoder {
 
     static FetchOffsetsResponse offsets(GroupReply reply) {
         FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
-        CommittedOffset.positions(((GroupReply.Offsets) reply).offsets())
+        GroupReply.Offsets found = (GroupReply.Offsets) reply;
+        CommittedOffset.positions(found.offsets())
                 .forEach((partition, offset) -> response.addOffsets(message(partition, offset)));
+        found.firstRecords()
+                .forEach((partition, offset) -> response.addOffsetsBuilder()
+                        .setTopicId(WireBytes.topicId(partition.topic()))
+                        .setPartition(partition.partition())
+                        .setOffset(offset)
+                        .setLeaderEpoch(-1));
         return response.build();
     }
 

@@ -148,7 +148,8 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
                             request.getGroupId(), GroupRequestDecoder.partitions(request.getStablePartitionsList())),
                     (decoded, cancelled) -> coordination
                             .fetchStableOffsets(decoded, cancelled)
-                            .thenApply(reply -> busyIfPending(decoded, reply)),
+                            .thenApply(reply -> busyIfPending(decoded, reply))
+                            .thenCompose(reply -> coordination.withFirstRecords(reply, decoded.partitions())),
                     (decoded, reply) -> GroupResponseEncoder.offsets(reply));
             return;
         }

@@ -18,6 +18,7 @@ import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -57,6 +58,7 @@ public final class AlterConfigsHandlers {
     private static final Set<String> KEPT_UNLESS_NAMED = Set.of(
             RetentionSettingTable.DELETIONS_PAUSED.key(),
             RetentionSettingTable.UNCONFIRMED_METADATA.key(),
+            GroupSettingTable.EARLIEST_RESET.key(),
             TopicSettingTable.FLUSH_MODE.key(),
             RemoteStorageSettingTable.REMOTE_STORAGE.topicKey(),
             TopicSettingTable.READ_ONLY.topicKey());

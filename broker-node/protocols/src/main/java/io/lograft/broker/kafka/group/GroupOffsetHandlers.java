@@ -136,8 +136,7 @@ public final class GroupOffsetHandlers {
     private CompletableFuture<GroupReply> queryCoordinator(
             KafkaRequestContext call, String groupId, MemberRef member, Stream<PartitionId> partitions) {
         boolean mustBeStable = call.<OffsetFetchRequestData>request().requireStable();
-        Set<PartitionId> named =
-                partitions == null || !mustBeStable ? Set.of() : partitions.collect(Collectors.toSet());
+        Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
         Supplier<CompletableFuture<GroupReply>> query = mustBeStable && (partitions == null || !named.isEmpty())
                 ? () -> groups.fetchStableOffsets(
                         new GroupRequest.FetchStableOffsets(groupId, named, member), call.finished())
@@ -146,7 +145,8 @@ public final class GroupOffsetHandlers {
                         query,
                         () -> !call.finished().isDone() && groups.isCoordinatedBy(cluster.self(), groupId),
                         StartingCoordinatorWait.AFTER_PAUSE)
-                .reply();
+                .reply()
+                .thenCompose(reply -> groups.withFirstRecords(reply, named));
     }
 
     private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
@@ -262,6 +262,8 @@ public final class GroupOffsetHandlers {
                             partition,
                             new ShownOffset(
                                     offset.offset(), offset.shownLeaderEpoch(), offset.metadata(), Errors.NONE)));
+            found.firstRecords()
+                    .forEach((partition, offset) -> shown.put(partition, new ShownOffset(offset, -1, "", Errors.NONE)));
             // A transaction may still replace these, so the client asks again.
             found.unstable()
                     .forEach(partition -> shown.put(partition, ShownOffset.none(Errors.UNSTABLE_OFFSET_COMMIT)));

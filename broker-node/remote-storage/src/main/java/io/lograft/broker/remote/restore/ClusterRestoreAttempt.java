@@ -16,19 +16,25 @@ import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.OffsetGapPlanner;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -122,6 +128,7 @@ final class ClusterRestoreAttempt {
         restoreSettingsAndAccess();
         copyManifests();
         adoptLogStarts();
+        beginEarliestReset();
         createTopics(jumpCount);
         restoreOffsets();
         finish(context, backup.image(), takesOver);
@@ -131,6 +138,8 @@ final class ClusterRestoreAttempt {
     RestoreClusterResponse report() {
         return RestoreReport.ofCluster(backup, plan, offsetPlan(), image())
                 .addAllNotes(notes)
+                .addAllNotes(image().earliestReset(context.clock().wallMs()).map(EarliestResetPeriod::note).stream()
+                        .toList())
                 .addAllNotes(verificationNote().stream().toList())
                 .addAllNotes(whyNoTakeOver.stream().toList())
                 .build();
@@ -208,6 +217,18 @@ final class ClusterRestoreAttempt {
 
     private void adopt(List<RemoteLogRecord> pointers) {
         submitInParts(pointers, part -> new RestoreStep.Adopt(part, List.of()));
+    }
+
+    /** Groups that are newer than the restore point have no offsets. */
+    private void beginEarliestReset() {
+        if (image().supports(Feature.EARLIEST_RESET)) {
+            String period = EarliestResetPeriod.from(context.clock().wallMs()).toString();
+            submit(new MetadataCommand.AlterSettings(
+                    SettingsOwner.ALL_BROKERS,
+                    new TreeMap<>(Map.of(GroupSettingTable.EARLIEST_RESET.key(), period)),
+                    new TreeSet<>(),
+                    false));
+        }
     }
 
     /** A deleted topic jumps too, because the source may have restored it since the backup. */

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
             missing.keySet().removeIf(key -> DurabilityDefaults.ofFileKey(key).isPresent());
             missing.keySet().removeAll(CONNECTION_LIMITS);
             missing.remove(RetentionSettingTable.UNCONFIRMED_METADATA.key());
+            missing.remove(GroupSettingTable.EARLIEST_RESET.key());
             if (owner.kind() != SettingsOwner.Kind.BROKER && !missing.isEmpty()) {
                 commands.add(new MetadataCommand.AlterSettings(owner, missing, new TreeSet<>(), false));
             }

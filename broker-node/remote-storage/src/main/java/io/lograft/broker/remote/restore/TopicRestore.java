@@ -113,6 +113,9 @@ public final class TopicRestore {
                                 RestoreMetadataCommandHandler.asDeletedTopic(topic),
                                 image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
+        image.earliestReset(context.clock().wallMs())
+                .filter(period -> period.covers(topic.name()))
+                .ifPresent(period -> report.addNotes(period.note()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return report.setIsComplete(true).build();
         }

@@ -37,6 +37,8 @@ import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -222,6 +224,17 @@ final class LostClusterTest {
         assertThat(second.image().settings(SettingsOwner.ALL_BROKERS)).doesNotContainKey("file.flush.mode");
     }
 
+    @Test
+    void groupsThatAreNewerThanThePointStartAtTheFirstRecord() {
+        RestoreClusterResponse answer = run(from(URL));
+
+        EarliestResetPeriod period = second.image()
+                .earliestReset(RestoreRig.context(second).clock().wallMs())
+                .orElseThrow();
+        assertThat(period.topics()).isEmpty();
+        assertThat(answer.getNotesList()).contains(period.note());
+    }
+
     private void changeAllBrokers(Map<String, String> settings) {
         var change = new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(settings), new TreeSet<>(), false);
@@ -242,7 +255,8 @@ final class LostClusterTest {
         RestoreClusterResponse answer = run(from(URL));
 
         assertRestored();
-        assertThat(second.image().settings(SettingsOwner.ALL_BROKERS)).containsOnlyKeys("log.retention.ms");
+        assertThat(second.image().settings(SettingsOwner.ALL_BROKERS))
+                .containsOnlyKeys("log.retention.ms", GroupSettingTable.EARLIEST_RESET.key());
         assertThat(answer.getNotesList())
                 .anyMatch(note -> note.contains("connection limits") && note.contains("overrides=192.0.2.1:9"));
     }
@@ -331,7 +345,7 @@ final class LostClusterTest {
     void aClusterThatHasOnlySchemasIsRestored() {
         backUpAClusterWithOnlySchemas();
 
-        assertThat(run(from(URL)).getNotesList()).isEmpty();
+        assertThat(RestoreRig.findings(run(from(URL)).getNotesList())).isEmpty();
 
         assertThat(schemas).containsExactly(SCHEMAS);
         assertThat(second.image().remote().origin().orElseThrow().isComplete()).isTrue();
@@ -757,7 +771,10 @@ final class LostClusterTest {
         sweepAfterTheTakeOver();
         upload(second, 10);
 
-        assertThat(report.getNotesList()).singleElement().asString().contains("orders-0 has no manifest", "to 149");
+        assertThat(RestoreRig.findings(report.getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("orders-0 has no manifest", "to 149");
         assertThat(keys(second, BackupObjectKeys.ofCluster("cluster"), "")).isEmpty();
         assertThat(second.readFrom(30)).hasSize(130).containsAll(range(30, 150));
     }
@@ -828,7 +845,10 @@ final class LostClusterTest {
     void aTopicKeepsTheFormerDefaultsWhereTheNewOnesWouldDeleteRecords() {
         cleanup = TieredBroker.COMPACTED;
 
-        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("retention.ms=-1");
+        assertThat(RestoreRig.findings(run(from(URL)).getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("retention.ms=-1");
 
         assertThat(second.image().topic("orders").orElseThrow().configs())
                 .containsEntry("retention.ms", "-1")
@@ -841,7 +861,10 @@ final class LostClusterTest {
         keys(second, "cluster/", ".manifest")
                 .forEach(key -> second.store.objects.get(key)[20]++);
 
-        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("is damaged", "rebuilt");
+        assertThat(RestoreRig.findings(run(from(URL)).getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("is damaged", "rebuilt");
         assertThat(second.readFrom(30)).isEqualTo(range(30, 150));
     }
 
@@ -956,7 +979,10 @@ final class LostClusterTest {
 
         refusals.clear();
         refusals.put("queue jobs", ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("queue jobs are not restored");
+        assertThat(RestoreRig.findings(run(from(URL)).getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("queue jobs are not restored");
         assertThat(offsets).containsEntry("billing", 70L);
         assertThat(second.image().remote().isBeingRestored()).isFalse();
     }
@@ -1014,7 +1040,10 @@ final class LostClusterTest {
                 record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
         replaceBackup(ClusterImage.empty().apply(1, records));
 
-        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("the backup lacks topic orders");
+        assertThat(RestoreRig.findings(run(from(URL)).getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("the backup lacks topic orders");
         assertRestored();
     }
 

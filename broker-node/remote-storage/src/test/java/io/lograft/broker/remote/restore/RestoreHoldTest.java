@@ -181,9 +181,9 @@ final class RestoreHoldTest {
         ClusterRestore.Access access = entries -> completedFuture(MetadataCommandReply.OK);
         List<String> planned =
                 RestoreRig.outcome(fresh, restore.run(request.build(), access)).getNotesList();
-        assertThat(RestoreRig.outcome(
+        assertThat(RestoreRig.findings(RestoreRig.outcome(
                                 fresh, restore.run(request.setExecute(true).build(), access))
-                        .getNotesList())
+                        .getNotesList()))
                 .isEqualTo(planned);
         fresh.pass(8_000);
         return planned;

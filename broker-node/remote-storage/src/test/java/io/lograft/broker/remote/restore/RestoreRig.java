@@ -26,6 +26,7 @@ import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,13 @@ final class RestoreRig {
         } catch (CompletionException failed) {
             throw RestoreFailures.of(failed).orElseThrow(() -> failed);
         }
+    }
+
+    /** Leaves out the note on groups without an offset, which every restore has. */
+    static List<String> findings(List<String> notes) {
+        return notes.stream()
+                .filter(note -> !note.endsWith(GroupSettingTable.EARLIEST_RESET.key()))
+                .toList();
     }
 
     static LoadedClusterBackup backupOf(TieredBroker broker, String clusterId) {

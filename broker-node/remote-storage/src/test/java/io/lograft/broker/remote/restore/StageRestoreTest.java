@@ -387,7 +387,10 @@ final class StageRestoreTest {
 
         RestoreTopicResponse report = restoreOutput();
 
-        assertThat(report.getNotesList()).singleElement().asString().contains("which groups wrote to it", "is damaged");
+        assertThat(RestoreRig.findings(report.getNotesList()))
+                .singleElement()
+                .asString()
+                .contains("which groups wrote to it", "is damaged");
         assertThat(report.getGroupsAtRiskList())
                 .extracting(GroupAtRisk::getName)
                 .containsExactly("stage");
@@ -410,7 +413,7 @@ final class StageRestoreTest {
 
         RestoreTopicResponse report = restoreOutput();
 
-        assertThat(report.getNotesList()).isEmpty();
+        assertThat(RestoreRig.findings(report.getNotesList())).isEmpty();
         assertThat(report.getGroupsAtRiskList())
                 .extracting(GroupAtRisk::getName)
                 .containsExactly("stage");

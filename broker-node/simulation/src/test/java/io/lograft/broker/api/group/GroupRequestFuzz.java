@@ -14,10 +14,13 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.group.service.MissingOffsetResolver;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.InternalTopic;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -63,7 +66,12 @@ public final class GroupRequestFuzz {
         FuzzedState state = new FuzzedState(metadata);
         return new GroupServiceApi(
                 coordinators,
-                new GroupCoordinatorService(coordinators, topic, () -> CompletableFuture.completedFuture(null)),
+                new GroupCoordinatorService(
+                        coordinators,
+                        topic,
+                        () -> CompletableFuture.completedFuture(null),
+                        new MissingOffsetResolver(
+                                metadata::image, () -> 0, new PeerLogStartLookup(other -> Optional.empty()))),
                 state,
                 new NothingElse());
     }

@@ -20,7 +20,9 @@ import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.group.service.MissingOffsetResolver;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.participant.TransactionalBatchInfo;
@@ -153,7 +155,12 @@ final class CombinedBroker {
                 FetchBufferPool.unpooled());
         producerIds = new BrokerProducerIdAllocator(process.brokerId(), session);
         groupCoordinators = groupCoordinators();
-        groups = new GroupCoordinatorService(groupCoordinators, topic(InternalTopic.OFFSETS), barrier);
+        groups = new GroupCoordinatorService(
+                groupCoordinators,
+                topic(InternalTopic.OFFSETS),
+                barrier,
+                new MissingOffsetResolver(
+                        session::image, member.clocks()::wallMs, new PeerLogStartLookup(member.peers())));
         transactionCoordinators = transactionCoordinators();
         transactions = new TransactionCoordinatorService(
                 transactionCoordinators, groupCoordinators, member.registry(), producerIds::next, session::image);

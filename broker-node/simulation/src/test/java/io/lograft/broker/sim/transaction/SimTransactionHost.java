@@ -11,7 +11,9 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.group.service.MissingOffsetResolver;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
@@ -87,7 +89,12 @@ public final class SimTransactionHost {
                         member.clocks()::isTrusted),
                 TransactionSettings.DEFAULT,
                 TransactionalIdMemoryBudget.unlimited());
-        groups = new GroupCoordinatorService(groupCoordinators, groupTopic, this::barrier);
+        groups = new GroupCoordinatorService(
+                groupCoordinators,
+                groupTopic,
+                this::barrier,
+                new MissingOffsetResolver(
+                        this::image, member.clocks()::wallMs, new PeerLogStartLookup(member.peers())));
         transactions = new TransactionCoordinatorService(
                 coordinators, groupCoordinators, member.registry(), this::freshProducerId, this::image);
     }
