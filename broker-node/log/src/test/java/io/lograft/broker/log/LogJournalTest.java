@@ -14,6 +14,8 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
+import io.lograft.broker.log.journal.DirectoryJournals;
+import io.lograft.broker.log.journal.JournalId;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.recovery.RepairedLog;
 import io.lograft.model.EpochStart;
@@ -338,6 +340,22 @@ final class LogJournalTest {
         store.rename("orders-1." + LogHarness.ID + "-damaged", "orders-1");
         assertThat(directory.openPartition(name(1), LogConfig.DEFAULTS, 2_000).logEndOffset())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void crashesThatLeaveTheirJournalsCannotFillTheDisk() throws IOException {
+        for (int crash = 1; crash <= DirectoryJournals.FILES_MAX + 2; crash++) {
+            List<PartitionLog> one = List.of(recover(0));
+            Optional<WriteAheadJournal> next = directory.beginJournal(1 << 20);
+            for (String value : List.of("marks the segment", "goes into the journal")) {
+                append(one, value);
+                JournalFlushes.flush(next, one);
+            }
+        }
+
+        assertThat(recover(0).logEndOffset()).isEqualTo(1 + 2 * (DirectoryJournals.FILES_MAX + 2));
+        assertThat(store.list("").stream().flatMap(name -> JournalId.ofFile(name).stream()))
+                .hasSize(DirectoryJournals.FILES_MAX);
     }
 
     @Test
