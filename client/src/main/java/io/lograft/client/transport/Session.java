@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  * and consumer runtimes that use them. Thread-safe; connects on first use.
  */
 public final class Session implements AutoCloseable {
-    private static final long CLOSE_MS_MAX = 1_000;
+    /** Long enough for a busy machine. A channel that outlives the loop makes Netty log a warning. */
+    private static final long CLOSE_MS_MAX = 5_000;
 
     private final ClientLoop loop;
     private final ClientMetricsObservers observers = new ClientMetricsObservers();
