@@ -148,6 +148,7 @@ public final class BrokerNode implements AutoCloseable {
                 BrokerDirectoryLayout.quorum(config).dir(), config.metadata().voters());
         votersWriter = threads.workers("known-voters", 1);
         member = replicationStack();
+        security.authorizer().awaitAcceptedMetadata(member::hasAcceptedMetadata);
         new ReplicationWiring(config, settings, member, storages).addTo(lifecycle, metrics);
         GrpcServiceFactory.Threads loops = serviceLoops();
         RemoteStorageWiring remote = new RemoteStorageWiring(config, settings, member, threads, metrics);

@@ -76,7 +76,7 @@ final class BrokerSessionRegistrar {
         boolean isSameProcess =
                 known.filter(broker -> broker.incarnation().equals(incarnation)).isPresent();
         if (isSameProcess) {
-            runtime.open(peer, known.get().ref(), request.getBrokerEpoch() != 0, request.getKnownIndex());
+            runtime.openAgain(peer, known.get().ref(), request.getBrokerEpoch() != 0, request.getKnownIndex());
             return;
         }
         if (request.getBrokerEpoch() != 0) {
@@ -132,7 +132,7 @@ final class BrokerSessionRegistrar {
     private void onReply(SessionStreamToBroker peer, SessionRequest.Register request, MetadataCommandReply reply) {
         if (reply.result() instanceof MetadataCommandReply.Registered registered) {
             BrokerRef ref = new BrokerRef(new BrokerId(request.getBrokerId()), registered.brokerEpoch());
-            runtime.open(peer, ref, false, -1);
+            runtime.openNew(peer, ref);
         } else {
             peer.close(reply.error(), reply.message());
         }

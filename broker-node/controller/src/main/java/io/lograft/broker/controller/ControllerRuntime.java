@@ -70,6 +70,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     private Optional<BrokerId> lastOtherLeader = Optional.empty();
     private boolean isController;
     private long term = -1;
+    private SentMetadataTracker sent = new SentMetadataTracker(image);
 
     ControllerRuntime(
             BrokerId self,
@@ -195,6 +196,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     private void elected(long newTerm) {
         isController = true;
         term = newTerm;
+        sent = new SentMetadataTracker(image);
         health.beginTerm();
         LOG.info("broker {} is the controller of term {}, at index {}", self, newTerm, image.index());
         List<BrokerLivenessEffect> effects = new ArrayList<>();
@@ -422,8 +424,42 @@ final class ControllerRuntime implements MetadataCommitListener {
         return liveness.holder(broker);
     }
 
-    /** Joins a stream to a registration that the image has, new or resumed. */
-    void open(SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex) {
+    /** Joins a stream to a registration that has just been committed. */
+    void openNew(SessionStreamToBroker peer, BrokerRef ref) {
+        open(peer, ref, false, -1, confirmedMaxIndexOf(ref.id()));
+    }
+
+    /**
+     * Joins a stream to an earlier registration of the same process. If the broker has metadata that this controller
+     * cannot account for, either a later controller exists or the quorum has gone back. A barrier tells which.
+     */
+    void openAgain(SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex) {
+        MetadataQuorumAccess voting = quorum;
+        if (voting == null || knownIndex <= sent.maxIndexOf(ref.id(), image)) {
+            open(peer, ref, isResumed, knownIndex, 0);
+            return;
+        }
+        voting.barrier()
+                .whenComplete((index, failure) -> loop.execute(() -> {
+                    long maxSentIndex = failure == null ? confirmedMaxIndexOf(ref.id()) : 0;
+                    boolean isStillRegistered =
+                            image.broker(ref.id()).map(BrokerImage::ref).equals(Optional.of(ref));
+                    if (maxSentIndex == 0 || !isStillRegistered) {
+                        peer.close(ErrorCode.NOT_CONTROLLER, "broker " + self + " cannot confirm this session");
+                    } else {
+                        open(peer, ref, isResumed, knownIndex, maxSentIndex);
+                    }
+                }));
+    }
+
+    /** To be called after a majority has answered. Returns 0 if that may have been in another term than this loop knows. */
+    private long confirmedMaxIndexOf(BrokerId broker) {
+        MetadataQuorumAccess voting = quorum;
+        return isController && voting != null && voting.status().term() == term ? sent.maxIndexOf(broker, image) : 0;
+    }
+
+    private void open(
+            SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex, long maxSentIndex) {
         if (peer.isClosed()) {
             return;
         }
@@ -434,6 +470,10 @@ final class ControllerRuntime implements MetadataCommitListener {
                     "broker " + ref.id() + " has opened another session");
         }
         liveness.opened(ref, loop.clock().nowMs());
+        // A broker that is ahead stops without taking an image, and must get the same answer at its next start.
+        if (knownIndex <= sent.maxIndexOf(ref.id(), image)) {
+            sent.served(ref.id());
+        }
         peer.registered(
                 ref,
                 SessionResponse.Registered.newBuilder()
@@ -442,6 +482,7 @@ final class ControllerRuntime implements MetadataCommitListener {
                         .setControllerTerm(term)
                         .setBrokerEpoch(ref.epoch())
                         .setResumed(isResumed)
+                        .setMaxSentIndex(maxSentIndex)
                         .setSessionTimeoutMs((int) settings.liveness().sessionTimeoutMs())
                         .build());
         greeting.get().ifPresent(peer::send);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -55,6 +56,7 @@ public final class BrokerAuthorizer {
     private final RequestMeters requests = new RequestMeters();
     private final ClientUsageTracker clients;
     private volatile AclCache cache;
+    private volatile BooleanSupplier hasAcceptedMetadata = () -> true;
 
     public BrokerAuthorizer(
             SecurityMode mode,
@@ -116,6 +118,22 @@ public final class BrokerAuthorizer {
     /** Returns a retriable failure until the first metadata has arrived. Clients would not retry after a denial. */
     public Optional<Failure> lackOfMetadata() {
         return lackOfMetadata(image.get());
+    }
+
+    /** Makes {@link #checkStarted} also wait until the broker has found the metadata to be no older than its logs. */
+    public void awaitAcceptedMetadata(BooleanSupplier source) {
+        hasAcceptedMetadata = source;
+    }
+
+    /** Returns a retriable failure while this broker may answer only the calls that show why it is not ready. */
+    public Optional<Failure> checkStarted() {
+        if (lackOfMetadata().isPresent()) {
+            return Optional.of(
+                    new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
+        }
+        return hasAcceptedMetadata.getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and still checks its logs"));
     }
 
     /** Returns a retriable failure if this image is still empty. */

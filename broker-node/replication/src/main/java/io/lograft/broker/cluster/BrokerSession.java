@@ -75,6 +75,7 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     private volatile ByteString incarnation;
     private volatile String clusterId;
     private volatile long brokerEpoch;
+    private volatile long maxIndexAtStart = Long.MAX_VALUE;
     /** Null unless the present stream is registered. */
     private volatile ControllerEndpoint controller;
 
@@ -183,6 +184,11 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     @Override
     public BrokerRef registration() {
         return new BrokerRef(config.broker(), brokerEpoch);
+    }
+
+    @Override
+    public long maxIndexAtStart() {
+        return maxIndexAtStart;
     }
 
     /** Returns this process's response to a probe from the controller. */
@@ -475,6 +481,15 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     }
 
     private void registered(ControllerEndpoint voter, SessionResponse.Registered response) {
+        // The epoch is the index of this process's registration.
+        maxIndexAtStart = Math.min(maxIndexAtStart, response.getBrokerEpoch() - 1);
+        if (response.getMaxSentIndex() > 0) {
+            maxIndexAtStart = Math.min(maxIndexAtStart, response.getMaxSentIndex());
+            if (imageTracker.image().index() > response.getMaxSentIndex()) {
+                stopAsDiverged();
+                return;
+            }
+        }
 
         clusterId = response.getClusterId();
         brokerEpoch = response.getBrokerEpoch();
@@ -497,13 +512,14 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
             case OUT_OF_STEP ->
                 drop("its metadata does not follow this broker's at index "
                         + imageTracker.image().index());
-            case DIVERGED -> {
-                driver.on(new BrokerSessionEvent.Closed());
-                listener.diverged(
-                        new OutdatedMetadataException(imageTracker.image().index()));
-            }
+            case DIVERGED -> stopAsDiverged();
             case MALFORMED -> drop("this build cannot read its metadata: " + imageTracker.fault());
         }
+    }
+
+    private void stopAsDiverged() {
+        driver.on(new BrokerSessionEvent.Closed());
+        listener.diverged(new OutdatedMetadataException(imageTracker.image().index()));
     }
 
     private void unfenceRefused(SessionResponse.UnfenceRefused refused) {

@@ -16,6 +16,9 @@ public interface LogDirectoryControllerLink {
     /** The broker's last registration. */
     BrokerRef registration();
 
+    /** Returns the highest index of the metadata that, by the controller's account, an earlier process can have had. */
+    long maxIndexAtStart();
+
     /** Submits a command, and completes once {@link #image} contains the change. */
     CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);
 

@@ -25,18 +25,18 @@ public final class MetadataDivergence {
     }
 
     /**
-     * Like {@link #between}, for a copy that was written before this broker made its registration in the quorum's image.
-     * An unfencing that only the copy has is a proof too, which no further registration replaces.
+     * Like {@link #between}, for a copy that an earlier process of this broker has written. Two more things prove it: a
+     * copy beyond all that the controllers have sent, and an unfencing that only the copy has, which no further
+     * registration replaces.
      */
-    public static OptionalLong ofCopy(ClusterImage copy, ClusterImage quorum, BrokerId self) {
-        LongStream registration =
-                quorum.broker(self).stream().mapToLong(BrokerImage::epoch).filter(epoch -> epoch <= copy.index());
+    public static OptionalLong ofCopy(ClusterImage copy, ClusterImage quorum, BrokerId self, long maxSentIndex) {
+        LongStream neverSent = copy.index() > maxSentIndex ? LongStream.of(maxSentIndex + 1) : LongStream.empty();
         // A broker that was unregistered has none.
         long known = quorum.broker(self).map(BrokerImage::lastUnfencedEpoch).orElse(-1L);
         LongStream unfencing = copy.broker(self).stream()
                 .mapToLong(BrokerImage::lastUnfencedEpoch)
                 .filter(epoch -> known >= 0 && epoch > known);
-        return LongStream.concat(LongStream.concat(registration, unfencing), between(copy, quorum).stream())
+        return LongStream.concat(LongStream.concat(neverSent, unfencing), between(copy, quorum).stream())
                 .min();
     }
 

@@ -65,7 +65,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
     /** Empty until the directories are read. */
     private Optional<List<Found>> found = Optional.empty();
 
-    private boolean isWriting;
+    private volatile boolean isWriting;
     private boolean isWriteDue;
 
     public MetadataCopyKeeper(
@@ -98,6 +98,11 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
                         loop);
     }
 
+    /** Returns true once the comparison has shown that the broker may use the metadata. Any thread. */
+    public boolean hasAcceptedMetadata() {
+        return isWriting;
+    }
+
     private Found find(LockedLogDirectory storage, ClusterImage image) throws IOException {
         LogDirectory directory = storage.directory();
         Optional<ClusterImage> copy = MetadataCopyFile.read(directory.store())
@@ -121,7 +126,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
     private OptionalLong divergenceOf(LockedLogDirectory storage, ClusterImage copy, ClusterImage image)
             throws IOException {
         BrokerId self = controller.registration().id();
-        OptionalLong proven = MetadataDivergence.ofCopy(copy, image, self);
+        OptionalLong proven = MetadataDivergence.ofCopy(copy, image, self, controller.maxIndexAtStart());
         if (proven.isPresent()) {
             storage.metadataCopy().refuse(stateOf(image, self));
             return proven;

@@ -78,7 +78,7 @@ final class MetadataDivergenceTest {
         ClusterImage right = afterStarts(shared, ONE);
         ClusterImage wrong = afterStarts(shared, TWO, ONE, ONE);
 
-        assertThat(MetadataDivergence.ofCopy(right, wrong, ONE)).isEqualTo(OptionalLong.of(shared.index() + 1));
+        assertThat(ofCopy(right, wrong)).isEqualTo(OptionalLong.of(shared.index() + 1));
     }
 
     @Test
@@ -92,8 +92,8 @@ final class MetadataDivergenceTest {
         ClusterImage right = afterStarts(shared, TWO, TWO, ONE);
         ClusterImage wrong = afterStarts(shared, ONE);
 
-        assertThat(MetadataDivergence.ofCopy(right, wrong, ONE)).isEqualTo(OptionalLong.of(shared.index() + 1));
-        assertThat(MetadataDivergence.ofCopy(shared, wrong, ONE)).isEmpty();
+        assertThat(ofCopy(right, wrong)).isEqualTo(OptionalLong.of(shared.index() + 1));
+        assertThat(ofCopy(shared, wrong)).isEmpty();
     }
 
     @Test
@@ -102,8 +102,14 @@ final class MetadataDivergenceTest {
         ClusterImage right = unfenced(afterStarts(after(old, fencing(old)), ONE));
         ClusterImage wrong = afterStarts(after(old, fencing(old)), TWO, TWO, TWO, TWO, ONE);
 
-        assertThat(MetadataDivergence.ofCopy(right, wrong, ONE)).isPresent();
-        assertThat(MetadataDivergence.ofCopy(old, wrong, ONE)).isEmpty();
+        assertThat(ofCopy(right, wrong)).isPresent();
+        assertThat(ofCopy(old, wrong)).isEmpty();
+    }
+
+    /** As with a controller that knows only the registration. */
+    private static OptionalLong ofCopy(ClusterImage copy, ClusterImage quorum) {
+        return MetadataDivergence.ofCopy(
+                copy, quorum, ONE, quorum.broker(ONE).orElseThrow().epoch() - 1);
     }
 
     private static ClusterImage unfenced(ClusterImage image) {

@@ -302,6 +302,11 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
     }
 
     @Override
+    public long maxIndexAtStart() {
+        return registeredSelf().epoch() - 1;
+    }
+
+    @Override
     public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         submitted.add(command);
         return CompletableFuture.completedFuture(MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));

@@ -359,6 +359,11 @@ public final class BrokerReplicationStack {
         return readiness;
     }
 
+    /** Returns true once the cluster's metadata is known to be no older than this broker's logs. Any thread. */
+    public boolean hasAcceptedMetadata() {
+        return metadataCopies.hasAcceptedMetadata();
+    }
+
     public ClusterAgreedClock clocks() {
         return clocks;
     }

@@ -166,8 +166,9 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                             + claimed.getAsInt()));
             return gated.listener();
         }
-        if (authorizer.lackOfMetadata().isPresent() && !StartingBrokerCallPolicy.isServed(method)) {
-            gated.end(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
+        Optional<Failure> starting = StartingBrokerCallPolicy.check(authorizer, method);
+        if (starting.isPresent()) {
+            gated.end(starting.get());
             return gated.listener();
         }
         if (isCutOff && IsolatedBrokerCallPolicy.isRefused(method)) {

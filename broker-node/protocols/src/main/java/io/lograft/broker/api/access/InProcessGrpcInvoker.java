@@ -93,6 +93,7 @@ public final class InProcessGrpcInvoker {
     public <Q, R> void admit(Caller caller, MethodDescriptor<Q, R> method) {
         RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
         caller.authorizer().lackOfMetadata().ifPresent(RequestFailedException::raise);
+        StartingBrokerCallPolicy.check(caller.authorizer(), method).ifPresent(RequestFailedException::raise);
         if (isCutOff.getAsBoolean() && IsolatedBrokerCallPolicy.isRefused(method)) {
             throw new RequestFailedException(IsolatedBrokerCallPolicy.FAILURE);
         }

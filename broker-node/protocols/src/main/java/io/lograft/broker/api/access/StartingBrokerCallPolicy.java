@@ -1,7 +1,9 @@
 package io.lograft.broker.api.access;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.HistoryServiceGrpc;
@@ -10,12 +12,13 @@ import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which gRPC calls a starting broker serves before it has the cluster metadata. It serves the diagnostic calls
+ * Decides which gRPC calls a starting broker serves before it has accepted the metadata. It serves the diagnostic calls
  * that show operators why the broker is not ready, calls between brokers or relayed to another broker, and calls that
  * need no authentication. It rejects other client calls at once, so that clients try the next broker, as if this one
  * were stopped.
@@ -39,6 +42,11 @@ final class StartingBrokerCallPolicy {
             .collect(Collectors.toUnmodifiableSet());
 
     private StartingBrokerCallPolicy() {}
+
+    /** Returns the failure with which the call is rejected, if the broker is still starting. */
+    static Optional<Failure> check(BrokerAuthorizer authorizer, MethodDescriptor<?, ?> method) {
+        return authorizer.checkStarted().filter(starting -> !isServed(method));
+    }
 
     static boolean isServed(MethodDescriptor<?, ?> method) {
         return RpcAccessRules.of(method).audience() != RpcAccessRule.Audience.SIGNED_IN
