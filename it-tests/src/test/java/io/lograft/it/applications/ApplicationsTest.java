@@ -356,6 +356,7 @@ class ApplicationsTest {
     }
 
     @Test
+    @Tag("long")
     void aGroupThatHasBegunAtTheEndLosesItsPosition() throws Exception {
         startBroker();
         forEach(List.of(GROUP, STAGE), application -> {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A single receive ends before a worker would warn, so its empty answer has to name what it could not read. */
 @Tag("clients")
+@Tag("long")
 class OfflineQueuePartitionTest {
     @RegisterExtension
     final SharedCluster shared = SharedCluster.forOneClass(3);

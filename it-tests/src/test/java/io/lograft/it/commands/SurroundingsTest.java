@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * standard streams. What lies in Java alone is held by {@code EveryCommandTest} for each command.
  */
 @Tag("commands")
+@Tag("long")
 class SurroundingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -75,7 +76,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void standardStreamsMayBeClosedOrFull() throws Exception {
         Shell.Result produced = run("L produce t <&-");
         assertThat(produced.bothOrFail()).isEqualTo("0 records written to t\n");
@@ -101,7 +101,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void consumePipedToHeadEndsWithoutAnotherRecord() throws Exception {
         run("printf '1\\n2\\n3\\n' | L produce t").orFail();
         assertThat(run("L consume t --from-beginning | head -n 1").orFail()).isEqualTo("1\n");
@@ -110,7 +109,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void eventsAreFollowedAndEachIsPrintedOnce() throws Exception {
         String events = run("""
                 timeout 80 %s cluster events --follow > events &
@@ -125,7 +123,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void aSlowReaderOfTheOutputIsNoSilenceOfTheTopic() throws Exception {
         run("seq 200000 | L produce t").orFail();
         assertThat(run("L consume t --from-beginning --timeout-ms 5000 | { read -r first; sleep 7; wc -l; }")
@@ -134,7 +131,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void resettingOffsetsAsksForConfirmationAndAddingPartitionsWarnsOfKeys() throws Exception {
         run("echo 1 | L produce t; L consume t --group g --until-end").orFail();
         String reset = " | script -qec '" + Shell.ROOT.resolve("bin/lograft")
@@ -148,7 +144,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void aTakenRaftPortIsOneLineAndHalfAnHttpRequestIsDropped() throws Exception {
         Shell.Result second = run("L broker start --set listeners=grpc://127.0.0.1:$((port + 6)),"
                 + "raft://127.0.0.1:$((port + 1)),http://127.0.0.1:$((port + 7))");
@@ -162,7 +157,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void aBrokerWithOneDirectoryAndListenersOnTwoHostsStartsAgain() throws Exception {
         run("""
             L broker stop -c größe/broker.properties
@@ -177,7 +171,6 @@ class SurroundingsTest {
     }
 
     @Test
-    @Tag("long")
     void aConsumerLogsWhyItGetsNothing() {
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
         AppenderBase<ILoggingEvent> collector = new AppenderBase<>() {

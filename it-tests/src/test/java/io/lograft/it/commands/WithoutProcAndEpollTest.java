@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code setsid} and no epoll. See {@code without-proc.c}.
  */
 @Tag("commands")
+@Tag("long")
 class WithoutProcAndEpollTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String QUESTION = "[y/N]";
@@ -77,7 +78,6 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
-    @Tag("long")
     void consumeEndsWithTheReaderOfItsOutput() throws Exception {
         fill("lines", "1", "2", "3");
 
@@ -86,7 +86,6 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
-    @Tag("long")
     void aPersonIsAskedBeforeOffsetsMoveAndAScriptIsNot() throws Exception {
         fill("orders", "1");
         inThisJvm("group reset-offsets billing --topic orders --to-earliest --execute")
@@ -106,7 +105,6 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
-    @Tag("long")
     void aPersonIsAskedBeforeAQueueIsReset() throws Exception {
         fill("tasks", "1");
         inThisJvm("queue create jobs --topic tasks").orFail();
@@ -115,7 +113,6 @@ class WithoutProcAndEpollTest {
     }
 
     @Test
-    @Tag("long")
     void aPersonIsAskedBeforeRecordsAreGivenUp() throws Exception {
         fill("damaged", "first", "unlucky", "third");
         run("lograft local stop --dir cluster").orFail();

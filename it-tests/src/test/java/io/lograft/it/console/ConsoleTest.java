@@ -23,6 +23,7 @@ import io.lograft.it.fixtures.Prometheus;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.model.TopicPartition;
 import io.lograft.testing.FreePorts;
+import io.lograft.testing.TestSize;
 import java.io.FileNotFoundException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("console")
 @Tag("chromium")
 class ConsoleTest {
+    /** The gate leaves out the pages that need a flood, a second cluster or an identity provider. */
+    private static final boolean HAS_ALL_PAGES = TestSize.of(false, true);
+
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
     @RegisterExtension
@@ -79,7 +83,9 @@ class ConsoleTest {
         assertThat(brokers.said(1)).containsPattern("console: /api/grow-topic from .*spare-4.*: done");
         assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
                 .isInstanceOf(FileNotFoundException.class);
-        showFloodAndMirror(node.with("CONSOLE", "http://" + brokers.httpAddress(1)));
+        if (HAS_ALL_PAGES) {
+            showFloodAndMirror(node.with("CONSOLE", "http://" + brokers.httpAddress(1)));
+        }
         signIn(node);
     }
 
@@ -130,12 +136,14 @@ class ConsoleTest {
         Shell secure = node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("USERS", files + "/users");
         BrowserScripts.assertPass(secure, "changes.test.js");
         BrowserScripts.assertPass(secure, "sign-in.test.js");
-        for (String topic : List.of("orders", "hostile")) {
-            admin.runs("security grant Role:" + topic + " read " + topic);
-            admin.runs("security role add " + topic + " Group:/" + topic);
+        if (HAS_ALL_PAGES) {
+            for (String topic : List.of("orders", "hostile")) {
+                admin.runs("security grant Role:" + topic + " read " + topic);
+                admin.runs("security role add " + topic + " Group:/" + topic);
+            }
+            BrowserScripts.assertPass(
+                    secure.with("ISSUER", issuer).with("ISSUER_KEY", issuerKey.toJSONString()), "sign-on.test.js");
         }
-        BrowserScripts.assertPass(
-                secure.with("ISSUER", issuer).with("ISSUER_KEY", issuerKey.toJSONString()), "sign-on.test.js");
 
         String audit = Files.readString(directory.resolve("audit-1"));
         assertThat(audit.lines().filter(line -> line.contains("\"request\":\"/api/delete-topic\"")))

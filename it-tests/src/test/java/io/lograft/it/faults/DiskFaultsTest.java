@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Slow and hung disks below a single broker, whose leaderships have nowhere to go. */
 @Tag("faults")
+@Tag("long")
 class DiskFaultsTest {
     private static final int HUNG_PARTITIONS = 70;
     private static final Duration DELAY = Duration.ofMillis(700);
@@ -64,7 +65,6 @@ class DiskFaultsTest {
     }
 
     @Test
-    @Tag("long")
     void aHungDiskLeavesTheOtherOneWorking() throws Exception {
         String[] settings = {"default.replication.factor=1", "min.insync.replicas=1", "balance.mode=off"};
         // The first topic is made while the broker has only one directory.

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * controller while it heals that. No command is given.
  */
 @Tag("faults")
+@Tag("long")
 class HealingTest {
     private static final Duration WAIT = Duration.ofMinutes(3);
     private static final int DEAD = 5;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * from the segments what a power cut could.
  */
 @Tag("faults")
+@Tag("long")
 class JournalRecoveryTest {
     private static final String TOPIC = "keyed";
     private static final int PARTITIONS = 20;

@@ -13,16 +13,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three brokers on loopback that are killed, stand still, stop and lose their logs, with producers and consumers at work.
- * The quick run has one kill, and the gate each kind of fault once. {@code -Dit.rounds} sets the number of kills.
+ * The quick run has one kill, and the gate also the death of all brokers and a lost disk. {@code -Dit.rounds} sets the number of kills.
  * A killed process keeps its page cache, so power cuts are left to the simulator.
  */
 @Tag("faults")
 @Tag("quick")
 @Tag("seeded")
 class ProcessFaultsTest {
-    private static final List<FaultKind> OTHERS = List.of(FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER, FaultKind.WIPE);
-    private static final List<FaultKind> VARIANTS =
-            List.of(FaultKind.STOP, FaultKind.PAUSE_CONTROLLER, FaultKind.BLINK, FaultKind.RESTART_LOOP);
+    private static final List<FaultKind> OTHERS = List.of(FaultKind.KILL_ALL, FaultKind.WIPE);
+    private static final List<FaultKind> VARIANTS = List.of(
+            FaultKind.PAUSE_LEADER,
+            FaultKind.STOP,
+            FaultKind.PAUSE_CONTROLLER,
+            FaultKind.BLINK,
+            FaultKind.RESTART_LOOP);
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();

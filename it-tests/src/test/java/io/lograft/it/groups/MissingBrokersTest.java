@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What still works while a broker or the controller is away. */
 @Tag("groups")
+@Tag("long")
 class MissingBrokersTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();

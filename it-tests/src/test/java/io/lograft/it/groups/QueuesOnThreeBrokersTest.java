@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator's calls about a queue whose leaders, coordinator and store are on different brokers. */
 @Tag("groups")
 @Timeout(300)
+@Tag("long")
 class QueuesOnThreeBrokersTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final int PARTITIONS = 3;

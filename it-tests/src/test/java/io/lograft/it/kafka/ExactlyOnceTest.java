@@ -172,6 +172,7 @@ class ExactlyOnceTest {
 
     /** This client sends the highest version that the broker announces, also of AddPartitionsToTxn. */
     @Test
+    @Tag("long")
     void platformatic() throws Exception {
         ExampleClients.buildOrSkip("node");
         commitsAndAborts("platformatic", "node", "node/transactions-with-platformatic.mjs");

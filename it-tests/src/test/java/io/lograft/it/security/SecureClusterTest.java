@@ -54,12 +54,15 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    @Tag("long")
     class Renewing extends RenewalCases {}
 
     @Nested
+    @Tag("long")
     class GroupsOfTokens extends TokenGroupCases {}
 
     @Nested
+    @Tag("long")
     class Subnets extends SubnetCases {}
 
     @Nested
@@ -72,6 +75,7 @@ class SecureClusterTest {
     class PlainHttp extends RestCases {}
 
     @Nested
+    @Tag("long")
     class Probing extends ProbeCases {}
 
     @Nested

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("security")
+@Tag("long")
 class TlsChoiceTest {
     private static final String CHOSEN = "TLS_AES_256_GCM_SHA384";
     private static final String OF_TLS_12 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * killed in the middle: whoever leads in the end, the table that is read is the one that was written.
  */
 @Tag("storage")
+@Tag("long")
 class CompactedTopicTest {
     private static final TopicPartition TABLE = new TopicPartition("table", 0);
     private static final int RECORDS = Integer.getInteger("compaction.records", 30_000);

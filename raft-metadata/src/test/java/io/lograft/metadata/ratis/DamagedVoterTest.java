@@ -161,6 +161,7 @@ final class DamagedVoterTest {
     }
 
     @Test
+    @Tag("long")
     void withoutTheWaitAnOldCopyLosesCommandsAndTheVoterThatHasThemDiffers() throws Exception {
         try (FaultyQuorum quorum = new FaultyQuorum(dir, 3, 0)) {
             commitWithoutVoter3(quorum);
@@ -179,6 +180,7 @@ final class DamagedVoterTest {
     }
 
     @Test
+    @Tag("long")
     void aStoreWithAnotherRecordAndTheRightChecksumDiffers() throws Exception {
         try (FaultyQuorum quorum = new FaultyQuorum(dir, 3, 0)) {
             quorum.mustWrite(3);

@@ -74,13 +74,8 @@ class GraySimulationTest {
     }
 
     static Stream<Ailment> ailments() {
-        Stream<Ailment> oneOfEachKind = Stream.of(
-                Ailment.SLOW_DISK,
-                Ailment.HUNG_WRITES,
-                Ailment.PAUSES,
-                Ailment.ONE_WAY_LINK,
-                Ailment.ALL_DISKS_HUNG,
-                Ailment.NONE);
+        Stream<Ailment> oneOfEachKind =
+                Stream.of(Ailment.HUNG_WRITES, Ailment.PAUSES, Ailment.ONE_WAY_LINK, Ailment.NONE);
         return TestSize.of(oneOfEachKind, Stream.of(Ailment.values()));
     }
 
@@ -96,6 +91,7 @@ class GraySimulationTest {
 
     /** The controller's disk hangs first, and the broker that it would hand over to is blocked next. */
     @Test
+    @Tag("long")
     void twoSickVotersDoNotHandTheControllerRoleBackAndForth() {
         new GrayRun(Ailment.SECOND_HUNG_DISK, 3, UnaryOperator.identity()).run();
     }

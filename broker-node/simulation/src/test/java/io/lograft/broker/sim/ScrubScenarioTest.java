@@ -93,6 +93,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("long")
     void withoutAGoodCopyNoReplicaIsGivenUpUntilOneAppears() {
         tell(FAST, () -> {
             int epoch = partition().partitionEpoch();
@@ -110,6 +111,7 @@ class ScrubScenarioTest {
     }
 
     @Test
+    @Tag("long")
     void anUnreadableSegmentIsReplacedWhileItsFollowerStaysInSync() {
         tell(FAST, () -> {
             int follower = partition().leader() % 3 + 1;

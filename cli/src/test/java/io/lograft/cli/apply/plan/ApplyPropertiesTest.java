@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("seeded")
 @Tag("slow")
 class ApplyPropertiesTest {
-    private static final int CASES = 15;
+    private static final int CASES = TestSize.of(6, 15);
 
     /** Holds one change of an ACL, so that every order of the split steps is seen. */
     private static final int TINY_STEP_BYTES = 120;

@@ -36,6 +36,7 @@ class CrashSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "TRANSACTIONS", "COMPACTED", "TIERED"})
     @Tag("seeded")
+    @Tag("long")
     void aLackOfDescriptorsIsNeitherDamageNorAFailedDisk(SimWorkload workload) {
         List<String> logged = new ArrayList<>();
         for (long seed : TestSeeds.of(TestSize.of(1, 30)).toArray()) {
