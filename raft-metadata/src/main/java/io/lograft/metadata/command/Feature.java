@@ -121,6 +121,7 @@ public enum Feature {
     MIRROR_OWNERSHIP(
             10, "names that are kept for mirrors, queues that move before their topics, `mirror alter --exclude`"),
 
+    SENT_INDEXES(11, "noticing a quorum that has gone back by only a few changes"),
     /** Below this version, only the broker that is asked checks the name, in the metadata that it has. */
     AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */

@@ -2,6 +2,7 @@ package io.lograft.broker.controller;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
@@ -156,7 +157,9 @@ final class ControllerRuntime implements MetadataCommitListener {
         loop.execute(() -> {
             image = whole;
             // The sessions have an older state, and get the whole new one.
-            sessions.values().forEach(peer -> peer.sendImage(whole, -1));
+            if (isLeading()) {
+                sessions.values().forEach(peer -> peer.sendImage(whole, -1));
+            }
         });
     }
 
@@ -179,7 +182,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         if (isController && records.stream().anyMatch(ControllerRuntime::isAboutABroker)) {
             liveness.changed(now, loop.clock().nowMs());
         }
-        if (sessions.isEmpty()) {
+        if (sessions.isEmpty() || !isLeading()) {
             return;
         }
         SessionResponse.Change.Builder change =
@@ -187,6 +190,15 @@ final class ControllerRuntime implements MetadataCommitListener {
         records.forEach(record -> change.addRecords(SessionStreamToBroker.encode(record)));
         SessionResponse message = SessionResponse.newBuilder().setChange(change).build();
         sessions.values().forEach(peer -> peer.sendChange(message, index));
+    }
+
+    /**
+     * Returns false as soon as this voter is in a later term, which may be before {@link #deposed} runs. It must not pass on
+     * its successor's changes, because {@link SentMetadataTracker} relies on that.
+     */
+    private boolean isLeading() {
+        MetadataQuorumAccess voting = quorum;
+        return isController && (voting == null || voting.status().term() == term);
     }
 
     private static boolean isAboutABroker(MetadataRecord record) {
@@ -281,16 +293,16 @@ final class ControllerRuntime implements MetadataCommitListener {
     /** Transfers the controller role if other voters respond, but no broker reaches this controller. */
     private void resignIfUnreachable() {
         MetadataQuorumAccess voting = quorum;
-        boolean isLeading = isController && voting != null;
+        boolean isActive = isController && voting != null;
         boolean isReached =
                 !heartbeats.isHeldUp() && sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
-        List<BrokerId> successors = isLeading && !isReached
+        List<BrokerId> successors = isActive && !isReached
                 ? voting.status().successors().stream()
                         .map(QuorumStatus.VoterStatus::broker)
                         .toList()
                 : List.of();
         if (reach.observe(
-                isLeading, isReached, !successors.isEmpty(), loop.clock().nowMs())) {
+                isActive, isReached, !successors.isEmpty(), loop.clock().nowMs())) {
             LOG.warn(
                     "handing over as the controller: no other broker reaches {}, though voters {} answer on their Raft"
                             + " ports; {}",
@@ -426,7 +438,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     /** Joins a stream to a registration that has just been committed. */
     void openNew(SessionStreamToBroker peer, BrokerRef ref) {
-        open(peer, ref, false, -1, confirmedMaxIndexOf(ref.id()));
+        open(peer, ref, false, -1, maxSentIndexOf(ref.id()));
     }
 
     /**
@@ -435,32 +447,35 @@ final class ControllerRuntime implements MetadataCommitListener {
      */
     void openAgain(SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex) {
         MetadataQuorumAccess voting = quorum;
-        if (voting == null || knownIndex <= sent.maxIndexOf(ref.id(), image)) {
+        long maxSentIndex = maxSentIndexOf(ref.id());
+        if (voting == null || maxSentIndex == 0 || knownIndex <= maxSentIndex) {
             open(peer, ref, isResumed, knownIndex, 0);
             return;
         }
         voting.barrier()
                 .whenComplete((index, failure) -> loop.execute(() -> {
-                    long maxSentIndex = failure == null ? confirmedMaxIndexOf(ref.id()) : 0;
                     boolean isStillRegistered =
                             image.broker(ref.id()).map(BrokerImage::ref).equals(Optional.of(ref));
-                    if (maxSentIndex == 0 || !isStillRegistered) {
-                        peer.close(ErrorCode.NOT_CONTROLLER, "broker " + self + " cannot confirm this session");
+                    if (failure == null && isStillRegistered) {
+                        open(peer, ref, isResumed, knownIndex, maxSentIndexOf(ref.id()));
                     } else {
-                        open(peer, ref, isResumed, knownIndex, maxSentIndex);
+                        peer.close(ErrorCode.NOT_CONTROLLER, "broker " + self + " cannot confirm this session");
                     }
                 }));
     }
 
-    /** To be called after a majority has answered. Returns 0 if that may have been in another term than this loop knows. */
-    private long confirmedMaxIndexOf(BrokerId broker) {
-        MetadataQuorumAccess voting = quorum;
-        return isController && voting != null && voting.status().term() == term ? sent.maxIndexOf(broker, image) : 0;
+    /** Returns 0 while the former controller may be of a build that passes on its successor's changes. */
+    private long maxSentIndexOf(BrokerId broker) {
+        return image.supports(Feature.SENT_INDEXES) ? sent.maxIndexOf(broker, image) : 0;
     }
 
     private void open(
             SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex, long maxSentIndex) {
         if (peer.isClosed()) {
+            return;
+        }
+        if (!isLeading()) {
+            peer.close(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller any more");
             return;
         }
         SessionStreamToBroker old = sessions.put(ref.id(), peer);
@@ -471,7 +486,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         }
         liveness.opened(ref, loop.clock().nowMs());
         // A broker that is ahead stops without taking an image, and must get the same answer at its next start.
-        if (knownIndex <= sent.maxIndexOf(ref.id(), image)) {
+        if (maxSentIndex == 0 || knownIndex <= maxSentIndex) {
             sent.served(ref.id());
         }
         peer.registered(

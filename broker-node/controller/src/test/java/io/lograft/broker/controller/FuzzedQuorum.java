@@ -29,6 +29,7 @@ final class FuzzedQuorum implements MetadataQuorumAccess {
     private VoterSet voters = new VoterSet(1, FORMATION);
     private long matchOfThird = COMMITTED / 2;
     private boolean isController = true;
+    private long term = 5;
     private int handOversToFail;
     private boolean isDeposedByNextChange;
 
@@ -39,6 +40,10 @@ final class FuzzedQuorum implements MetadataQuorumAccess {
     /** How far broker 3 has acknowledged the log to this leader; -1 for not yet. */
     void thirdHasAcknowledged(long index) {
         matchOfThird = index;
+    }
+
+    void beginNextTerm() {
+        term++;
     }
 
     void stepDown() {
@@ -107,7 +112,7 @@ final class FuzzedQuorum implements MetadataQuorumAccess {
             long match = id == 3 ? matchOfThird : COMMITTED;
             states.add(new QuorumStatus.VoterStatus(voter, match, match, id == 4 ? -1 : 0));
         }
-        return new QuorumStatus(Optional.of(FuzzedMetadata.SELF), 5, COMMITTED, COMMITTED, -1, states);
+        return new QuorumStatus(Optional.of(FuzzedMetadata.SELF), term, COMMITTED, COMMITTED, -1, states);
     }
 
     @Override

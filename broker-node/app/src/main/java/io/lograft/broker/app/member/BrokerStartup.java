@@ -144,7 +144,7 @@ final class BrokerStartup implements MetadataImageListener {
             return;
         }
         brokerEpoch = epoch;
-        CompletableFuture<Void> current = session.whenCaughtUp(epoch).thenCompose(caughtUp -> mayJoin);
+        CompletableFuture<Void> current = session.whenCaughtUp(epoch);
         if (unfencedEpoch >= 0) {
             current.thenRun(() -> whileCurrent(epoch, () -> requestUnfenceAgain(epoch)));
         } else {
@@ -158,7 +158,8 @@ final class BrokerStartup implements MetadataImageListener {
         unconfirmedLogs.recovered(result);
         metadataCopies
                 .compare()
-                .thenCompose(compared -> replicas.reclaim(result, logConfig))
+                .thenCompose(compared -> mayJoin)
+                .thenCompose(joining -> replicas.reclaim(result, logConfig))
                 .thenRun(() -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
     }
 
