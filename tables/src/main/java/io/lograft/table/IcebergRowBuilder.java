@@ -198,7 +198,7 @@ final class IcebergRowBuilder {
         return row;
     }
 
-    static void addError(GenericRecord row, IcebergCommitRecordBuffer.Entry record, String error) {
+    private static void addError(GenericRecord row, IcebergCommitRecordBuffer.Entry record, String error) {
         Object earlier = row.getField(IcebergMetadataColumns.ERROR);
         row.setField(
                 IcebergMetadataColumns.ERROR,

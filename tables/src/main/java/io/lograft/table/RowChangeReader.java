@@ -8,19 +8,17 @@ import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.upsert.DebeziumEnvelope;
-import io.lograft.table.upsert.HeaderKeyParser;
 import io.lograft.table.upsert.InvalidRecordException;
 import io.lograft.table.upsert.RowChange;
 import io.lograft.table.upsert.RowKey;
-import io.lograft.table.upsert.UnavailableValue;
 import io.lograft.table.upsert.UpsertSourceChecker;
+import io.lograft.table.upsert.WholeRowChecker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.iceberg.data.GenericRecord;
-import org.apache.iceberg.types.Types;
 
 /** Decodes the records of one round into the changes that they make to a table with one row for each key. */
 final class RowChangeReader {
@@ -55,13 +53,13 @@ final class RowChangeReader {
             return RowChange.truncation(index, order);
         }
         ByteBuffer key = keyOf(record, meaning);
-        List<Integer> leftOut = meaning.row() == null ? List.of() : leftOutOf(rows.rowOf(record, meaning.row()));
-        ByteBuffer formerKey = leftOut.isEmpty() ? key : formerKeyOf(record).orElse(key);
-        return new RowChange(
-                index, meaning.kind(), order, key, formerKey, leftOut, source.noteChangeIn(meaning.sourceTable()));
+        if (meaning.row() != null) {
+            var unused = rows.rowOf(record, meaning.row());
+        }
+        return new RowChange(index, meaning.kind(), order, key, source.noteChangeIn(meaning.sourceTable()));
     }
 
-    /** Returns the row of an upsert. It still has placeholders for the values that the record leaves out. */
+    /** Returns the row of an upsert. */
     GenericRecord rowOf(Entry record, RowChange change) throws IOException {
         GenericRecord row = rows.rowOf(record, meaningOf(record).row());
         row.setField(IcebergMetadataColumns.ROW_KEY, change.key());
@@ -77,9 +75,14 @@ final class RowChangeReader {
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
         if (envelope.isEmpty()) {
+            if (!decoder.ignoresSchemaIds()) {
+                WholeRowChecker.checkText(value.row());
+            }
+            WholeRowChecker.checkPlainRow(value.row(), headerOf(record, DebeziumEnvelope.CONNECTOR_HEADER));
             return new Meaning(RowChange.Kind.UPSERT, timeUs, value, envelope);
         }
         RowChange.Kind kind = envelope.get().kind();
+        WholeRowChecker.checkChange(envelope.get());
         return new Meaning(
                 kind,
                 envelope.get().timeUs().orElse(timeUs),
@@ -137,30 +140,10 @@ final class RowChangeReader {
                         .isPresent();
     }
 
-    private static List<Integer> leftOutOf(GenericRecord row) {
-        return IntStream.range(0, row.size())
-                .filter(at -> UnavailableValue.is(row.get(at)))
-                .mapToObj(row.struct().fields()::get)
-                .filter(column -> IcebergMetadataColumns.isOfSource(column.name()))
-                .map(Types.NestedField::fieldId)
-                .toList();
-    }
-
-    /** Returns empty unless a header names the key that the row had before, in a form that can be read. */
-    private Optional<ByteBuffer> formerKeyOf(Entry record) throws IOException {
-        Optional<byte[]> header = record.headers().stream()
-                .filter(each -> each.key().equals(DebeziumEnvelope.FORMER_KEY_HEADER) && each.value() != null)
-                .map(RecordHeader::value)
+    private static Optional<String> headerOf(Entry record, String name) {
+        return record.headers().stream()
+                .filter(header -> header.key().equals(name) && header.value() != null)
+                .map(header -> new String(header.value(), StandardCharsets.UTF_8))
                 .findFirst();
-        if (header.isEmpty()) {
-            return Optional.empty();
-        }
-        if (!(decodeKey(record.key(), record.headers()).orElse(null) instanceof DecodingOutcome.Decoded key)) {
-            return Optional.of(RowKey.ofBytes(header.get()).bytes());
-        }
-        if (decodeKey(header.get(), List.of()).orElse(null) instanceof DecodingOutcome.Decoded former) {
-            return Optional.of(RowKey.of(former.row()).bytes());
-        }
-        return HeaderKeyParser.parse(header.get(), key.row().shape()).map(RowKey::bytes);
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.table;
 
-import static io.lograft.table.DebeziumRecords.LEFT_OUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.schema.format.SchemaFormat;
@@ -43,7 +42,7 @@ class ReleasedTableTest {
                     new Change(0, 15, "c", 6, "Fay", "f"),
                     new Change(1, 16, "c", 7, "Gil", "g")),
             List.of(
-                    new Change(0, 20, "u", 1, "Anna", LEFT_OUT),
+                    new Change(0, 20, "u", 1, "Anna", "a"),
                     new Change(0, 21, "u", 2, "Rob", "b1"),
                     new Change(0, 22, "d", 3, null, null)),
             List.of(new Change(0, 30, "u", 2, "Bobby", "b2"), new Change(0, 31, "d", 4, null, null)),
@@ -115,7 +114,7 @@ class ReleasedTableTest {
         send(
                 topic,
                 List.of(
-                        new Change(0, 100, "u", 1, "Annie", LEFT_OUT),
+                        new Change(0, 100, "u", 1, "Annie", "a"),
                         new Change(0, 101, "d", 6, null, null),
                         new Change(0, 102, "c", 3, "Cleo", "c2"),
                         new Change(1, 103, "u", 7, "Gilda", "g2"),

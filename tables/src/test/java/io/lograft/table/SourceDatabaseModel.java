@@ -13,12 +13,7 @@ import java.util.TreeMap;
 final class SourceDatabaseModel {
     private static final int KEYS = 12;
 
-    /**
-     * A row of the database.
-     *
-     * @param hasMoved its body was last sent under another key or to another partition
-     */
-    record SourceRow(String name, String body, boolean hasMoved) {}
+    record SourceRow(String name, String body) {}
 
     /** The row is null for a deletion, and the id also for a truncation. */
     private record Change(int partition, long offset, Integer id, SourceRow row) {}
@@ -26,7 +21,6 @@ final class SourceDatabaseModel {
     private final Random random;
     private final UpsertRig topic;
     private final Map<Integer, SourceRow> rows = new TreeMap<>();
-    private final Map<Integer, Integer> lastPartitions = new HashMap<>();
     private final List<Change> history = new ArrayList<>();
     private final Map<Integer, Integer> homes = new HashMap<>();
     private String idType = "int32";
@@ -51,21 +45,14 @@ final class SourceDatabaseModel {
             idType = idType.equals("int32") ? "int64" : "int32";
             moveKeys();
         } else if (old == null || draw < 30) {
-            SourceRow row = new SourceRow("name" + timeUs, "body" + timeUs, false);
-            upsert(old == null ? "c" : "u", id, row, row.body(), List.of());
+            upsert(old == null ? "c" : "u", id, new SourceRow("name" + timeUs, "body" + timeUs), List.of());
         } else if (draw < 50) {
             delete(id);
         } else if (draw < 60 && !rows.containsKey(otherId)) {
             delete(id);
-            upsert(
-                    "c",
-                    otherId,
-                    new SourceRow(old.name(), old.body(), true),
-                    DebeziumRecords.LEFT_OUT,
-                    DebeziumRecords.formerKey(id));
+            upsert("c", otherId, old, DebeziumRecords.formerKey(id));
         } else {
-            boolean hasMoved = old.hasMoved() || lastPartitions.get(id) != partitionOf(id);
-            upsert("u", id, new SourceRow("name" + timeUs, old.body(), hasMoved), DebeziumRecords.LEFT_OUT, List.of());
+            upsert("u", id, new SourceRow("name" + timeUs, old.body()), List.of());
         }
     }
 
@@ -73,15 +60,13 @@ final class SourceDatabaseModel {
         return homes.computeIfAbsent(id, first -> random.nextInt(topic.partitionCount()));
     }
 
-    /** No key returns to a partition that it has left, because it could then get an outdated body, as the manual says. */
     private void moveKeys() {
-        homes.replaceAll((id, partition) -> random.nextInt(partition, topic.partitionCount()));
+        homes.clear();
     }
 
-    private void upsert(String operation, int id, SourceRow row, String sentBody, List<RecordHeader> headers) {
+    private void upsert(String operation, int id, SourceRow row, List<RecordHeader> headers) {
         rows.put(id, row);
-        lastPartitions.put(id, partitionOf(id));
-        send(partitionOf(id), id, row, change(operation, DebeziumRecords.row(id, row.name(), sentBody)), headers);
+        send(partitionOf(id), id, row, change(operation, DebeziumRecords.row(id, row.name(), row.body())), headers);
     }
 
     private void delete(int id) {

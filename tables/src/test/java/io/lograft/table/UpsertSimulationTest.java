@@ -58,20 +58,6 @@ class UpsertSimulationTest {
         requireEqual(rig, source.rows());
     }
 
-    @ParameterizedTest(name = "replay with -Dtests.seed={0}")
-    @MethodSource("seeds")
-    void aWorkerThatKeepsUpFindsEachValueThatIsLeftOut(long seed) throws Exception {
-        Random random = new Random(new SplittableRandom(seed).nextLong());
-        UpsertRig rig = rigOf(random);
-        SourceDatabaseModel source = new SourceDatabaseModel(random, rig);
-        for (int step = 0; step < 5; step++) {
-            IntStream.range(0, random.nextInt(100)).forEach(count -> source.change());
-            rig.commit();
-            requireEqual(rig, source.rows());
-            assertThat(rig.setup.lake.load().position().errorRows()).isZero();
-        }
-    }
-
     private static UpsertRig rigOf(Random random) {
         UpsertRig rig = new UpsertRig(1 + random.nextInt(3));
         rig.setup.layout = new IcebergTableLayout(
@@ -103,23 +89,18 @@ class UpsertSimulationTest {
         }
     }
 
-    /** A body that was sent under another key or to another partition may be unknown, but never wrong. */
     private static void requireEqual(UpsertRig rig, Map<Integer, SourceRow> expected) throws IOException {
         List<Record> rows = rig.setup.lake.rows();
         assertThat(rows)
                 .map(row -> ((Long) row.getField("id")).intValue())
                 .containsExactlyInAnyOrderElementsOf(expected.keySet());
-        long errorRows = 0;
         for (Record row : rows) {
-            SourceRow source = expected.get(((Long) row.getField("id")).intValue());
-            boolean isUnknown = source.hasMoved() && row.getField("_error") != null;
-            assertThat(row.getField("name")).isEqualTo(source.name());
-            assertThat(row.getField("body")).isEqualTo(isUnknown ? null : source.body());
-            errorRows += isUnknown ? 1 : 0;
+            assertThat(new SourceRow((String) row.getField("name"), (String) row.getField("body")))
+                    .isEqualTo(expected.get(((Long) row.getField("id")).intValue()));
         }
         IcebergTable table = rig.setup.lake.load();
         assertThat(table.rowCount()).isEqualTo(rows.size());
-        assertThat(table.position().errorRows()).isEqualTo(errorRows);
+        assertThat(table.position().errorRows()).isZero();
         assertThat(rig.files()).allSatisfy(file -> assertThat(file.deletes()).hasSizeLessThan(2));
     }
 }

@@ -1,7 +1,6 @@
 package io.lograft.table;
 
 import static io.lograft.table.DebeziumRecords.COLUMNS;
-import static io.lograft.table.DebeziumRecords.LEFT_OUT;
 import static io.lograft.table.DebeziumRecords.bytes;
 import static io.lograft.table.DebeziumRecords.field;
 import static io.lograft.table.DebeziumRecords.row;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
+import io.lograft.record.RecordHeader;
 import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.TestLake;
 import io.lograft.table.upsert.InvalidRecordException;
@@ -187,101 +187,80 @@ class UpsertTableTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            'type':'string'                                    | 'long'  | '__debezium_unavailable_value'               | long
-            'type':'bytes'                                     | 'AQI='  | 'X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=='   | 0102
-            'type':'array','items':{'type':'string'}           | ['a']   | ['__debezium_unavailable_value']             | [a]
-            'type':'array','items':{'type':'int32'}            | [7]     | [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101] | [7]
-            'type':'map','keys':{'type':'string'},'values':{'type':'string'} | {'a':'b'} | {'__debezium_unavailable_value':'__debezium_unavailable_value'} | {a:b}
+            'type':'string'                          | '__debezium_unavailable_value'
+            'type':'bytes'                           | 'X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=='
+            'type':'array','items':{'type':'string'} | ['__debezium_unavailable_value']
+            'type':'array','items':{'type':'int32'}  | [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101]
+            'type':'array','items':{'type':'int32','name':'io.debezium.time.Date'} | [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101]
+            'type':'map','keys':{'type':'string'},'values':{'type':'string'} | {'__debezium_unavailable_value':'__debezium_unavailable_value'}
             """)
-    void aValueThatAnUpdateLeavesOutKeepsItsContent(String type, String value, String placeholder, String shown)
-            throws IOException {
+    void aPlaceholderStopsTheTable(String type, String placeholder) {
         String columns = field("n", "int32") + ",{'field':'large','optional':true," + type + "}";
-        byte[] key = DebeziumRecords.key("int32", 1);
-        produce(0, key, DebeziumRecords.change(columns, "c", "{'n':1,'large':" + value + "}", 1));
-        rig.commit();
-        produce(0, key, DebeziumRecords.change(columns, "u", "{'n':2,'large':" + placeholder + "}", 2));
+        produce(
+                0,
+                DebeziumRecords.key("int32", 1),
+                DebeziumRecords.change(columns, "c", "{'large':" + placeholder + "}", 1));
 
-        assertThat(rig.rows()).containsExactly("n=2 large=" + shown);
+        assertThatThrownBy(rig::commit)
+                .hasMessageContainingAll("a placeholder instead of the value of 'large'", "REPLICA IDENTITY FULL");
     }
 
-    @Test
-    void aValueThatWasNeverSentIsAnErrorUntilItIs() throws IOException {
-        change(0, "u", 1, row(1, "ada", LEFT_OUT));
-        assertThat(rig.rows())
-                .containsExactly(
-                        "id=1 name=ada _error=the update leaves out the field 'body', whose value the table lacks");
-
-        change(0, "u", 1, row(1, "ada", "new"));
-        assertThat(rig.rows()).containsExactly("id=1 name=ada body=new");
-        assertThat(lake.load().position().errorRows()).isZero();
-    }
-
-    @Test
-    void anUpdateOfThePrimaryKeyKeepsItsValuesIfDebeziumRepeatsIt() throws IOException {
-        change(0, "c", 1, row(1, "ada", "long"));
-        rig.commit();
-        for (int attempt = 0; attempt < 2; attempt++) {
-            change(0, "d", 1, null);
-            createRow2FromRow1(1);
-
-            assertThat(rig.rows()).containsExactly("id=2 name=ada body=long");
-        }
-    }
-
-    /** Sends the second record of an update of the primary key. */
-    private void createRow2FromRow1(int partition) {
+    @ParameterizedTest
+    @CsvSource({"false, is an update without the former row", "true, ExtractNewRecordState"})
+    void anUpdateThatMayLackAValueStopsTheTable(boolean isFlattened, String cause) {
+        String row = "{'id':1,'name':'ada'}";
         rig.produce(
-                partition,
-                ++timeMs,
-                DebeziumRecords.key("int32", 2),
-                DebeziumRecords.change(COLUMNS, "c", row(2, "ada", LEFT_OUT), timeMs * 1_000),
-                DebeziumRecords.formerKey(1));
+                0,
+                1,
+                DebeziumRecords.key("int32", 1),
+                isFlattened
+                        ? flattened("shop.public.customers.Value", row)
+                        : DebeziumRecords.envelope("", COLUMNS, "u", null, row, 1),
+                sentBy("postgresql"));
+
+        assertThatThrownBy(rig::commit).hasMessageContainingAll(cause, "REPLICA IDENTITY FULL", "--skip-invalid");
     }
 
-    /** The table has the newer of two values of row 1, and the record with the older one is still unread. */
-    private void overtakeAValue() throws IOException {
-        change(0, "c", 1, row(1, "ada", "older"));
-        change(1, "u", 1, row(1, "ada", "newer"));
-        rig.commitOnly(partition -> partition == 1);
+    /** A stream processor passes the headers of its input on to results that have another schema. */
+    @ParameterizedTest
+    @CsvSource({"mariadb, shop.public.customers.Value", "postgresql, shop.Total"})
+    void otherRowsWithDebeziumsHeadersAreWritten(String connector, String schemaName) throws IOException {
+        rig.produce(0, 1, DebeziumRecords.key("int32", 1), flattened(schemaName, "{'id':1}"), sentBy(connector));
+
+        assertThat(rig.rows()).containsExactly("id=1");
     }
 
-    @Test
-    void anUpdateKeepsTheStoredValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
-        overtakeAValue();
-        change(1, "u", 1, row(1, "bob", LEFT_OUT));
-
-        assertThat(rig.rows()).containsExactly("id=1 name=bob body=newer");
+    private static byte[] flattened(String schemaName, String row) {
+        return bytes("{'schema':{'type':'struct','optional':false,'name':'" + schemaName + "','fields':[" + COLUMNS
+                + "]},'payload':" + row + "}");
     }
 
-    @Test
-    void anUpdateOfThePrimaryKeyKeepsTheStoredValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
-        overtakeAValue();
-        change(1, "d", 1, null);
-        createRow2FromRow1(1);
-
-        assertThat(rig.rows()).containsExactly("id=2 name=ada body=newer");
-    }
-
-    @Test
-    void aRepeatedUpdateOfThePrimaryKeyKeepsItsOwnValueAlthoughAnOlderRecordIsReadWithIt() throws IOException {
-        overtakeAValue();
-        change(1, "d", 1, null);
-        change(1, "c", 2, row(2, "ada", "newer"));
-        rig.commitOnly(partition -> partition == 1);
-        change(1, "d", 1, null);
-        createRow2FromRow1(1);
-
-        assertThat(rig.rows()).containsExactly("id=2 name=ada body=newer");
+    private static List<RecordHeader> sentBy(String connector) {
+        return List.of(new RecordHeader("__debezium.context.connectorName", bytes(connector)));
     }
 
     @Test
-    void anOlderRecordDoesNotStandInForAValueThatTheTableHasDeleted() throws IOException {
-        overtakeAValue();
-        change(1, "d", 1, null);
-        rig.commitOnly(partition -> partition == 1);
-        createRow2FromRow1(1);
+    void debeziumsJsonWithoutSchemasStopsTheTableUnlessItIsWantedAsText() throws IOException {
+        produce(0, bytes("{'id':1}"), bytes("{'before':null,'after':{'id':1},'source':{},'op':'c','ts_ms':1}"));
+        assertThatThrownBy(rig::commit).hasMessageContaining("schemas.enable=true");
 
-        assertThat(rig.rows()).singleElement().asString().startsWith("id=2 name=ada _error=");
+        rig.setup.valueFormat = ValueFormat.TEXT;
+        assertThat(rig.rows()).singleElement().asString().startsWith("value={'before'");
+    }
+
+    @Test
+    void anUpdateWithoutItsDocumentIsAnErrorUntilItsDeletionFollows() throws IOException {
+        byte[] key = DebeziumRecords.key("int32", 1);
+        produce(0, key, DebeziumRecords.documentChange("c", "'first'", 1_000));
+        produce(0, key, DebeziumRecords.documentChange("u", "'second'", 2_000));
+        assertThat(rig.rows()).containsExactly("value=second");
+
+        produce(0, key, DebeziumRecords.documentChange("u", null, 3_000));
+        assertThat(rig.rows()).singleElement().asString().startsWith("_error=the update has no document");
+
+        produce(0, key, DebeziumRecords.documentChange("d", null, 4_000));
+        assertThat(rig.rows()).isEmpty();
+        assertThat(lake.load().position().errorRows()).isZero();
     }
 
     @Test
@@ -471,7 +450,7 @@ class UpsertTableTest {
                 PartitionSpec.unpartitioned());
         change(0, "c", 1, row(1, "ada", "x"));
         rig.commit();
-        change(0, "u", 1, row(1, "bob", LEFT_OUT));
+        change(0, "u", 1, row(1, "bob", "x"));
 
         assertThat(rig.rows()).containsExactly("name=bob id=1 body=x");
     }

@@ -107,11 +107,6 @@ public final class IcebergMetadataColumns {
         return !isInEveryTable(link.name()) && link.aliases().stream().noneMatch(alias -> alias.endsWith(OF_RECORD));
     }
 
-    /** Returns true if a top-level column of a table with upserts has a field of the records' values. */
-    public static boolean isOfSource(String name) {
-        return !isReserved(name) && !name.equals(ROW_KEY) && !name.equals(CHANGE_TIME);
-    }
-
     /** Returns true if no new column of a record's value may have this name. */
     static boolean isReserved(String name) {
         return isInEveryTable(name) || name.equalsIgnoreCase(KEY_VALUE) || name.equalsIgnoreCase(MESSAGE_TYPE);

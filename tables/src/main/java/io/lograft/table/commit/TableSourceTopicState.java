@@ -4,8 +4,6 @@ import io.lograft.model.OffsetGaps;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -42,17 +40,5 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
         return IntStream.range(0, partitionCount)
                 .filter(partition -> !logs.containsKey(partition))
                 .findFirst();
-    }
-
-    /** Returns the partitions that have records beyond these positions, or whose ends are unknown. */
-    public Set<Integer> unfinishedAt(Map<Integer, TableSourceOffset> marks) {
-        return IntStream.range(0, partitionCount)
-                .filter(partition -> !hasReachedEnd(logs.get(partition), marks.get(partition)))
-                .boxed()
-                .collect(Collectors.toSet());
-    }
-
-    private static boolean hasReachedEnd(Log log, TableSourceOffset mark) {
-        return log != null && log.gaps().countBetween(mark == null ? 0 : mark.offset(), log.end()) == 0;
     }
 }

@@ -8,8 +8,13 @@ import io.lograft.table.column.TableValueType;
  *
  * @param value has the form that the shape describes
  * @param messageType the full name of a Protobuf message; null in the other formats
+ * @param title the title of a JSON Schema, which is the name of Kafka Connect's schema; otherwise empty
  */
-public record DecodedTableRow(TableValueType shape, Object value, String messageType) {
+public record DecodedTableRow(TableValueType shape, Object value, String messageType, String title) {
+    public DecodedTableRow(TableValueType shape, Object value, String messageType) {
+        this(shape, value, messageType, "");
+    }
+
     public DecodedTableRow(TableValueType shape, Object value) {
         this(shape, value, null);
     }

@@ -75,7 +75,8 @@ final class JsonTableRowReader implements PayloadTableRowReader {
             if (in.nextToken() != null) {
                 throw new PayloadDecodeException("more follows after its JSON value");
             }
-            return new DecodedTableRow(root.shape(), value);
+            return new DecodedTableRow(
+                    root.shape(), value, null, document.path("title").asText());
         } catch (JsonProcessingException malformed) {
             throw new PayloadDecodeException(
                     "it is not valid JSON: " + PayloadDecodeException.shortened(malformed.getOriginalMessage()));

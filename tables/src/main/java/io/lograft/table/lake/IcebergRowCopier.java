@@ -12,8 +12,6 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetReaders;
-import org.apache.iceberg.expressions.Expression;
-import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.parquet.Parquet;
 
@@ -51,13 +49,7 @@ final class IcebergRowCopier {
     }
 
     static CloseableIterable<Record> rowsOf(IcebergTable lake, DataFile file, Schema columns) {
-        return rowsOf(lake, file, columns, Expressions.alwaysTrue());
-    }
-
-    /** Skips the row groups in which no row can match the filter. */
-    static CloseableIterable<Record> rowsOf(IcebergTable lake, DataFile file, Schema columns, Expression filter) {
         return Parquet.read(lake.files().inParts(file))
-                .filter(filter)
                 .project(columns)
                 .createReaderFunc(stored -> GenericParquetReaders.buildReader(columns, stored, lineageOf(file)))
                 .build();

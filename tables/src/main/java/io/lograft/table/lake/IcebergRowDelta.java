@@ -4,29 +4,20 @@ import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.upsert.NewestChanges;
 import io.lograft.table.upsert.RowChange;
-import io.lograft.table.upsert.StoredRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
-import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.RowDelta;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.GenericRecord;
-import org.apache.iceberg.data.Record;
 import org.apache.iceberg.deletes.PositionDeleteIndex;
 import org.apache.iceberg.expressions.Expression;
 import org.apache.iceberg.expressions.Expressions;
@@ -42,19 +33,6 @@ import org.apache.iceberg.io.CloseableIterable;
  * maintenance removes the file once the table has caught up with all partitions.
  */
 public final class IcebergRowDelta {
-    /** Gets the values of a stored row. */
-    public interface ValueReceiver {
-        /**
-         * Is called once for each row that was asked for.
-         *
-         * @param index the row's place in the list
-         */
-        void accept(int index, Record values) throws IOException;
-    }
-
-    /** A file that has rows of the round's keys, and the filter for the row groups that can have them. */
-    private record Match(DataFile file, Expression rowGroups) {}
-
     private final IcebergTable lake;
     private final Table table;
     private final Instant now;
@@ -66,8 +44,6 @@ public final class IcebergRowDelta {
     private final List<DeleteFile> addedDeletes = new ArrayList<>();
     private final List<DataFile> removedRows = new ArrayList<>();
     private final List<DeleteFile> removedDeletes = new ArrayList<>();
-
-    private final Map<String, Match> matchesByUrl = new HashMap<>();
 
     private long rowCount;
     private long deletedErrorRows;
@@ -139,11 +115,8 @@ public final class IcebergRowDelta {
                 }
                 if (deleted == null) {
                     deleted = IcebergPositionDeletes.read(lake, task);
-                    matchesByUrl.put(file.location(), new Match(file, rowGroups));
                 }
-                if (!deleted.isDeleted(rows.position())
-                        && changes.replaces(
-                                rows.key(), new StoredRow(rows.order(), file.location(), rows.position()))) {
+                if (!deleted.isDeleted(rows.position()) && changes.replaces(rows.key(), rows.order())) {
                     deleted.delete(rows.position());
                     deletedErrorRows += rows.hasError() ? 1 : 0;
                     hasDeleted = true;
@@ -157,36 +130,6 @@ public final class IcebergRowDelta {
                 removedRows.add(file);
             } else {
                 addedDeletes.add(IcebergPositionDeletes.write(lake, file, deleted, now));
-            }
-        }
-    }
-
-    /**
-     * Reads columns of rows that {@link #deleteReplacedRows} has found.
-     *
-     * @param rows sorted by {@link StoredRow#BY_PLACE}
-     */
-    public void readValues(List<StoredRow> rows, Set<Integer> columnIds, ValueReceiver receiver) throws IOException {
-        Schema columns = new Schema(Stream.concat(
-                        columnIds.stream().map(table.schema()::findField),
-                        Stream.of(
-                                MetadataColumns.ROW_POSITION, table.schema().findField(IcebergMetadataColumns.ROW_KEY)))
-                .toList());
-        int next = 0;
-        while (next < rows.size()) {
-            String url = rows.get(next).file();
-            Match match = matchesByUrl.get(url);
-            try (CloseableIterable<Record> all =
-                    IcebergRowCopier.rowsOf(lake, match.file(), columns, match.rowGroups())) {
-                Iterator<Record> stored = all.iterator();
-                Record values = stored.next();
-                for (; next < rows.size() && rows.get(next).file().equals(url); next++) {
-                    while (values.get(columnIds.size(), Long.class)
-                            < rows.get(next).position()) {
-                        values = stored.next();
-                    }
-                    receiver.accept(next, values);
-                }
             }
         }
     }

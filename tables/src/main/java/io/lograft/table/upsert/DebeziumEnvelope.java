@@ -8,61 +8,91 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A change in a database, as Debezium describes it in a record's value.
  *
- * @param source says where the change was made
+ * @param source the fields that say where the change was made, without those that are null
+ * @param hasBefore true if the change has the row as it was before
  * @param after the source table's row after the change; its value is null if there is none
  * @param timeUs when the connector captured the change. Before Debezium 2.6 it has only whole milliseconds
  */
-public record DebeziumEnvelope(String operation, DecodedTableRow source, DecodedTableRow after, OptionalLong timeUs) {
+public record DebeziumEnvelope(
+        String operation, Map<String, Object> source, boolean hasBefore, DecodedTableRow after, OptionalLong timeUs) {
     /** The header of the second of the two changes that an update of the primary key becomes. */
     public static final String FORMER_KEY_HEADER = "__debezium.oldkey";
 
-    private static final List<String> FIELDS = List.of("before", "after", "source", "op", "ts_ms");
+    /** The header that names the kind of database. Transformations keep it. */
+    public static final String CONNECTOR_HEADER = "__debezium.context.connectorName";
+
+    static final String POSTGRESQL = "postgresql";
+    static final List<String> FIELDS = List.of("before", "after", "source", "op", "ts_ms");
+
+    /**
+     * MongoDB's connector looks a document up after its update, and finds none if it has been deleted meanwhile. The
+     * deletion then follows, and removes the row with this error.
+     */
+    private static final FlawedValue NO_DOCUMENT = FlawedValue.lost(
+            "the update has no document; unless its deletion follows, choose a capture.mode that sends whole documents");
 
     /** Returns empty for any other value. */
     public static Optional<DebeziumEnvelope> of(DecodedTableRow row) {
-        Object value = row.value() instanceof FlawedValue flawed ? flawed.kept() : row.value();
-        if (!(row.shape() instanceof TableValueType.Struct struct && value instanceof Object[] values)) {
+        if (!(row.shape() instanceof TableValueType.Struct struct)) {
             return Optional.empty();
         }
         List<String> names =
                 struct.fields().stream().map(TableValueType.Field::name).toList();
-        if (!names.containsAll(FIELDS)) {
+        if (!names.containsAll(FIELDS) || row.value() == null) {
             return Optional.empty();
         }
-        Function<String, Object> field = name -> names.contains(name) ? values[names.indexOf(name)] : null;
-        OptionalLong timeUs = field.apply("ts_us") instanceof Long micros
-                ? OptionalLong.of(micros)
-                : field.apply("ts_ms") instanceof Long millis ? OptionalLong.of(millis * 1_000) : OptionalLong.empty();
+        Map<String, Object> fields = fieldsOf(struct, row.value());
+        String operation = String.valueOf(fields.get("op"));
+        TableValueType rowShape = struct.fields().get(names.indexOf("after")).shape();
+        boolean mayLackDocument = operation.equals("u") && !(rowShape instanceof TableValueType.Struct);
         return Optional.of(new DebeziumEnvelope(
-                String.valueOf(field.apply("op")),
-                new DecodedTableRow(struct.fields().get(names.indexOf("source")).shape(), field.apply("source")),
-                new DecodedTableRow(struct.fields().get(names.indexOf("after")).shape(), field.apply("after")),
-                timeUs));
+                operation,
+                fieldsOf(struct.fields().get(names.indexOf("source")).shape(), fields.get("source")),
+                fields.containsKey("before"),
+                new DecodedTableRow(rowShape, fields.getOrDefault("after", mayLackDocument ? NO_DOCUMENT : null)),
+                timeIn(fields)));
+    }
+
+    /** Returns the fields of a struct that are not null, by their names. Any other value has none. */
+    static Map<String, Object> fieldsOf(TableValueType shape, Object value) {
+        Map<String, Object> fields = new HashMap<>();
+        if (shape instanceof TableValueType.Struct struct
+                && (value instanceof FlawedValue flawed ? flawed.kept() : value) instanceof Object[] values) {
+            for (int index = 0; index < values.length; index++) {
+                if (values[index] != null) {
+                    fields.put(struct.fields().get(index).name(), values[index]);
+                }
+            }
+        }
+        return fields;
+    }
+
+    private static OptionalLong timeIn(Map<String, Object> fields) {
+        if (fields.get("ts_us") instanceof Long micros) {
+            return OptionalLong.of(micros);
+        }
+        return fields.get("ts_ms") instanceof Long millis ? OptionalLong.of(millis * 1_000) : OptionalLong.empty();
     }
 
     /** Returns the full name of the source table, from which Debezium makes the name of its topic. It may be empty. */
     public String table() {
-        if (!(source.shape() instanceof TableValueType.Struct struct && source.value() instanceof Object[] values)) {
-            return "";
-        }
-        Map<String, String> texts = new HashMap<>();
-        for (int index = 0; index < values.length; index++) {
-            if (values[index] instanceof String text) {
-                texts.put(struct.fields().get(index).name(), text);
-            }
-        }
         // A database with schemas may get another name, while its topics keep theirs.
-        return Stream.of("name", texts.containsKey("schema") ? "schema" : "db", "table")
-                .filter(texts::containsKey)
-                .map(texts::get)
+        return Stream.of("name", source.containsKey("schema") ? "schema" : "db", "table")
+                .map(source::get)
+                .filter(String.class::isInstance)
+                .map(String::valueOf)
                 .collect(Collectors.joining("."));
+    }
+
+    /** Returns true if this is the update of a row with columns, and not that of a document. */
+    boolean updatesColumns() {
+        return operation.equals("u") && after.shape() instanceof TableValueType.Struct;
     }
 
     public RowChange.Kind kind() throws InvalidRecordException {

@@ -3,6 +3,7 @@ package io.lograft.table.upsert;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.time.LocalDate;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.stream.IntStream;
  * Recognizes Debezium's placeholder for a large value that an update has not changed. PostgreSQL leaves those out of its
  * log. The placeholder has the type of its column.
  */
-public final class UnavailableValue {
+final class UnavailableValue {
     private static final String TEXT = "__debezium_unavailable_value";
     private static final byte[] BYTES = TEXT.getBytes(UTF_8);
 
@@ -32,8 +33,8 @@ public final class UnavailableValue {
 
     private UnavailableValue() {}
 
-    /** The value is that of a column in a row. */
-    public static boolean is(Object value) {
+    /** The value is a decoded field, before its conversion to the type of its column. */
+    static boolean is(Object value) {
         return switch (value) {
             case String text -> text.length() <= TEXT_CHARS_MAX && TEXTS.contains(text);
             case ByteBuffer buffer -> buffer.equals(ByteBuffer.wrap(BYTES));
@@ -43,10 +44,13 @@ public final class UnavailableValue {
         };
     }
 
-    /** An array of numbers has one element for each byte. */
+    /** An array of numbers or dates has one element for each byte. */
     private static boolean spellsPlaceholder(List<?> list) {
         return list.size() == BYTES.length
-                && IntStream.range(0, BYTES.length)
-                        .allMatch(at -> list.get(at) instanceof Number number && number.doubleValue() == BYTES[at]);
+                && IntStream.range(0, BYTES.length).allMatch(at -> switch (list.get(at)) {
+                    case Number number -> number.doubleValue() == BYTES[at];
+                    case LocalDate date -> date.toEpochDay() == BYTES[at];
+                    case null, default -> false;
+                });
     }
 }
