@@ -198,6 +198,22 @@ final class IcebergRowBuilder {
         return row;
     }
 
+    /** Returns the ids of the columns that values of this type fill, and adds those that the table lacks. */
+    List<Integer> columnIdsOf(TableValueType shape) throws IOException {
+        return mappingOf(new Filling(values, shape, null))
+                .map(IcebergColumnMapping::columnIds)
+                .orElse(List.of());
+    }
+
+    /** Gives the names of this type's fields to the columns that they fill, if columns of former types have them. */
+    void renameColumnsFor(TableValueType shape) throws IOException {
+        Optional<TableColumns> renamed =
+                mappingOf(new Filling(values, shape, null)).map(IcebergColumnMapping::withNamesOfFields);
+        if (renamed.isPresent() && !renamed.get().equals(columns)) {
+            changeTo(renamed.get());
+        }
+    }
+
     private static void addError(GenericRecord row, IcebergCommitRecordBuffer.Entry record, String error) {
         Object earlier = row.getField(IcebergMetadataColumns.ERROR);
         row.setField(
@@ -279,6 +295,11 @@ final class IcebergRowBuilder {
             mapping = new IcebergColumnMapping(needed.withValuesFirst(), shape);
             needed = mapping.neededColumns();
         }
+        changeTo(needed);
+        return Optional.of(mapping);
+    }
+
+    private void changeTo(TableColumns needed) throws IOException {
         if (!needed.schema().asStruct().equals(columns.schema().asStruct())) {
             listener.beforeChange();
         }
@@ -287,7 +308,6 @@ final class IcebergRowBuilder {
         if (!columns.schema().asStruct().equals(needed.schema().asStruct())) {
             throw new IOException("another program has changed the table's columns");
         }
-        return Optional.of(mapping);
     }
 
     private void setMetadata(GenericRecord row, IcebergCommitRecordBuffer.Entry record) {

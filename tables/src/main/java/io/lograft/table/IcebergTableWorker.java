@@ -192,10 +192,10 @@ final class IcebergTableWorker {
                 .toList();
         TextTable text = new TextTable("TOPIC", "ROWS", "ERRORS", "TABLE");
         tables.forEach(one -> text.row(one.topic(), one.rows(), one.errorRows(), one.table()));
-        return CliCommandResult.of(tables, text).then(this::failUnlessAtEnd);
+        return CliCommandResult.of(tables, text).then(this::failUnlessDone);
     }
 
-    private void failUnlessAtEnd() {
+    private void failUnlessDone() {
         running.forEach((topic, one) -> {
             if (job.isUntilEnd() && !isSignalled && !one.task().isAtEnd()) {
                 throw new CliFailure(
@@ -203,6 +203,16 @@ final class IcebergTableWorker {
                         topic + ": " + one.task().report().note().reason());
             }
         });
+        List<String> differences = running.entrySet().stream()
+                .filter(one ->
+                        !one.getValue().task().report().note().difference().isEmpty())
+                .map(one -> one.getKey() + ": "
+                        + one.getValue().task().report().note().difference() + ". ")
+                .toList();
+        if (job.isUntilEnd() && !isSignalled && !differences.isEmpty()) {
+            throw new CliFailure(
+                    IcebergTableStatus.DIFFERS_ERROR, String.join("", differences) + IcebergTableStatus.CURE);
+        }
     }
 
     private List<TableBackfillProgress.Backlog> backlogs() {

@@ -13,6 +13,7 @@ import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.table.commit.TableSourceTopicState;
+import io.lograft.table.commit.UpsertTableState;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergTable;
@@ -89,6 +90,9 @@ final class IcebergTableWriterTask implements Runnable {
 
     private State stateOfFailure = State.WAITING;
 
+    /** The option {@code --unconfirmed}, until it has been carried out. */
+    private Optional<IcebergExportParameters.UnconfirmedRows> decision;
+
     private Optional<String> missingPartitionColumn = Optional.empty();
 
     /**
@@ -101,6 +105,7 @@ final class IcebergTableWriterTask implements Runnable {
         this.job = setup.job();
         this.topic = topic;
         this.core = core;
+        decision = job.unconfirmedRows();
         roundRecordsMax = recordsLimit();
         source = new TableSourceTopicReader(setup.cluster(), topic, setup.memory());
         layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
@@ -147,6 +152,9 @@ final class IcebergTableWriterTask implements Runnable {
                 source) {
             while (!isStopping() && !(job.isUntilEnd() && isAtEnd)) {
                 tryRound(catalog);
+            }
+            if (job.isUntilEnd() && isAtEnd && report.note().state() == State.RUNNING) {
+                reportState(State.FINISHED, report.note().reason());
             }
         } catch (IOException | RuntimeException | InterruptedException | StackOverflowError fatal) {
             // One topic's deeply nested schema must not stop the other tables. Any other Error ends the worker.
@@ -235,13 +243,37 @@ final class IcebergTableWriterTask implements Runnable {
                 }
             }
             TableCommitCore.Start start = core.begin(table.position(), topicState);
-            if (start instanceof TableCommitCore.ReadFrom) {
-                layout.applyTo(table);
+            if (!(start instanceof TableCommitCore.ReadFrom)) {
+                return start;
             }
-            return start;
+            layout.applyTo(table);
+            return reviewIfDue(table, topicState) ? core.begin(table.position(), topicState) : start;
         } finally {
             lease.release();
         }
+    }
+
+    /**
+     * Carries out {@code --unconfirmed} before any record is read, so that it applies to the rows that the status has
+     * shown. A table of Lograft 0.8.0 gets its first review here too. Returns true if the table's position has changed.
+     */
+    private boolean reviewIfDue(IcebergTable table, TableSourceTopicState topicState) throws IOException {
+        boolean isDue = table.position()
+                .upsert()
+                .filter(state -> state.isUnreviewedCopy()
+                        || (decision.isPresent() && !state.difference().isEmpty()))
+                .isPresent();
+        if (isDue) {
+            IcebergRoundWriter.Written review =
+                    new IcebergUpsertWriter(table, topicState, decoding, layout, Instant.now()).review(decision);
+            if (!review.commit().at(Instant.now())) {
+                throw new IOException(
+                        "another program has changed the table during the review of its unconfirmed rows");
+            }
+            updateReport(table, topicState);
+        }
+        decision = Optional.empty();
+        return isDue;
     }
 
     private void transfer(IcebergTableCatalog catalog, TableSourceTopicState topicState, boolean hasTurn)
@@ -465,11 +497,17 @@ final class IcebergTableWriterTask implements Runnable {
         missingPartitionColumn = layout.missingColumn(table).filter(column -> table.rowCount() > 0);
         IcebergCommittedOffsets position = table.position();
         IcebergTableStatus last = report.note();
+        String difference = position.upsert().map(UpsertTableState::difference).orElse("");
+        // A job names the difference in its error.
+        if (last.difference().isEmpty() && !difference.isEmpty() && !job.isUntilEnd()) {
+            setup.warnings().accept(topic + ": " + difference + ". " + IcebergTableStatus.CURE);
+        }
         report = new IcebergTableTaskReport(
                 new IcebergTableStatus(
                         last.table(),
                         last.state(),
                         last.reason(),
+                        difference,
                         table.rowCount(),
                         position.errorRows(),
                         table.lastCommit()),

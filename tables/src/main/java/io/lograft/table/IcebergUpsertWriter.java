@@ -1,6 +1,9 @@
 package io.lograft.table;
 
+import io.lograft.cli.table.IcebergExportParameters.UnconfirmedRows;
 import io.lograft.table.IcebergCommitRecordBuffer.Entry;
+import io.lograft.table.commit.ChangeOrder;
+import io.lograft.table.commit.DatabaseCopyState;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicState;
 import io.lograft.table.commit.UpsertTableState;
@@ -8,6 +11,7 @@ import io.lograft.table.decode.TableRecordDecoder;
 import io.lograft.table.lake.IcebergRowDelta;
 import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.IcebergTableLayout;
+import io.lograft.table.upsert.DatabaseCopyTracker;
 import io.lograft.table.upsert.InvalidRecordException;
 import io.lograft.table.upsert.NewestChanges;
 import io.lograft.table.upsert.RowChange;
@@ -16,9 +20,15 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.iceberg.DataFile;
 
 /** Writes the records of one Iceberg commit to a table that has one row for each key. */
@@ -34,6 +44,8 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private final UpsertTableState state;
     private final IcebergRowWriter writer;
     private final UpsertSourceChecker source;
+    private final DatabaseCopyState storedCopy;
+    private final DatabaseCopyTracker copy;
     private final RowChangeReader reader;
     private final SkippedRecords skipped = new SkippedRecords();
 
@@ -52,16 +64,79 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         state = table.position().upsert().orElseThrow();
         writer = new IcebergRowWriter(table, decoder, now);
         source = new UpsertSourceChecker(state.source());
-        reader = new RowChangeReader(decoder, writer.rows(), source);
+        storedCopy = state.copy().orElse(DatabaseCopyState.NEW);
+        copy = new DatabaseCopyTracker(
+                storedCopy, id -> Optional.ofNullable(table.schema().findColumnName(id)));
+        reader = new RowChangeReader(decoder, writer.rows(), source, copy);
     }
 
     @Override
     public Written write(IcebergCommitRecordBuffer round, TableCommitOffsets offsets) throws IOException {
         List<Entry> records = List.copyOf(round.records());
         round.records().clear();
-        NewestChanges changes = new NewestChanges(changesOf(records), state.truncation());
+        List<RowChange> all = changesOf(records);
+        if (reader.newestShape().isPresent()) {
+            writer.rows().renameColumnsFor(reader.newestShape().get());
+        }
+        // Each note is about records that the table has not got from its topic.
+        offsets.notes()
+                .forEach(
+                        note -> copy.noteMissedChanges(note, storedCopy.newest().timeUs()));
+        if (state.copy().isEmpty()
+                && state.source().table().isEmpty()
+                && topic.hasHadRecordsBefore(offsets.from().marks())) {
+            copy.noteMissedChanges("the table did not begin at the topic's first record", newestFirstTime(all));
+        }
+        return write(records, new NewestChanges(all, state.truncation()), offsets);
+    }
+
+    /** Returns the time from which on the round has the records of all its partitions. */
+    private static long newestFirstTime(List<RowChange> all) {
+        Map<Integer, Long> firstUs = new HashMap<>();
+        all.forEach(change ->
+                firstUs.putIfAbsent(change.order().partition(), change.order().timeUs()));
+        return firstUs.values().stream().max(Comparator.naturalOrder()).orElse(ChangeOrder.NO_TIME);
+    }
+
+    /**
+     * Prepares a commit without records, which carries out the operator's decision on the unconfirmed rows. Without a
+     * decision, it only counts them.
+     */
+    Written review(Optional<UnconfirmedRows> decision) throws IOException {
+        NewestChanges changes = new NewestChanges(List.of(), state.truncation());
+        List<String> notes = new ArrayList<>();
+        if (decision.isPresent() && !state.difference().isEmpty()) {
+            switch (decision.get()) {
+                case KEEP -> copy.confirmRows();
+                case DELETE -> changes.deleteStoredRowsUpTo(deletableUpToUs());
+            }
+            notes.add("--unconfirmed " + decision.get().name().toLowerCase(Locale.ROOT) + " was given when "
+                    + state.difference());
+        }
+        return write(List.of(), changes, new TableCommitOffsets(table.position(), table.position(), notes));
+    }
+
+    private long deletableUpToUs() throws InvalidRecordException {
+        if (state.source().hasOtherTables()) {
+            throw InvalidRecordException.ofWrongOption(
+                    "the topic has the changes of several tables, so a snapshot of"
+                            + " one does not show which rows are gone; delete those rows yourself, and give --unconfirmed keep");
+        }
+        if (storedCopy.snapshotUs() <= storedCopy.unconfirmedUpToUs()) {
+            throw InvalidRecordException.ofWrongOption("--unconfirmed delete would delete rows that the source still"
+                    + " has; take a snapshot, and let the worker write it first");
+        }
+        return storedCopy.unconfirmedUpToUs();
+    }
+
+    private Written write(List<Entry> records, NewestChanges changes, TableCommitOffsets offsets) throws IOException {
         layout.applyPartitioningTo(table);
         IcebergRowDelta delta = new IcebergRowDelta(table, now);
+        if (state.isUnreviewedCopy()) {
+            copy.noteMissedChanges(
+                    "Lograft 0.8.0 has written them, and could erase or mix up values",
+                    delta.timesOfRowsUpTo(Long.MAX_VALUE).getMax());
+        }
         delta.deleteReplacedRows(changes);
         delta.addRows(writeRows(records, changes.rows()));
         // With a single partition, no older record can follow a deletion.
@@ -72,9 +147,28 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         long errorRows = Math.max(
                 writer.errorRows() - delta.deletedErrorRows(), -offsets.to().errorRows());
         TableCommitOffsets all = offsets.plusErrorRows(errorRows)
-                .with(new UpsertTableState(delta.rowCount(), source.source(), changes.newestTruncation()))
+                .with(new UpsertTableState(
+                        delta.rowCount(), source.source(), changes.newestTruncation(), copyAfter(changes, delta)))
                 .plusNotes(skipped.notes());
         return new Written(all, commitTime -> delta.commit(all, commitTime));
+    }
+
+    /** Returns empty for a table that has had none of Debezium's changes. Its source is the topic itself. */
+    private Optional<DatabaseCopyState> copyAfter(NewestChanges changes, IcebergRowDelta delta) throws IOException {
+        if (state.copy().isEmpty()
+                && !state.isUnreviewedCopy()
+                && reader.newestShape().isEmpty()) {
+            return Optional.empty();
+        }
+        changes.collision().ifPresent(copy::noteMissedDeletion);
+        long upToUs = copy.unconfirmedUpToUs();
+        boolean mayHaveSome = storedCopy.unconfirmedRows() > 0 || upToUs > storedCopy.unconfirmedUpToUs();
+        LongSummaryStatistics times = mayHaveSome ? delta.timesOfRowsUpTo(upToUs) : new LongSummaryStatistics();
+        changes.rows().stream()
+                .mapToLong(change -> change.order().timeUs())
+                .filter(timeUs -> timeUs != ChangeOrder.NO_TIME && timeUs <= upToUs)
+                .forEach(times);
+        return Optional.of(copy.state(times));
     }
 
     private List<RowChange> changesOf(List<Entry> records) throws IOException {
@@ -94,6 +188,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
                             "--upsert cannot use " + text + "; --skip-invalid continues without such records");
                 }
                 skipped.add(record, text);
+                copy.noteSkipped(reader.timeOf(record));
             }
         }
         return all;

@@ -3,10 +3,12 @@ package io.lograft.table;
 import io.lograft.record.RecordHeader;
 import io.lograft.table.IcebergCommitRecordBuffer.Entry;
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.column.TableValueType;
 import io.lograft.table.commit.ChangeOrder;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
+import io.lograft.table.upsert.DatabaseCopyTracker;
 import io.lograft.table.upsert.DebeziumEnvelope;
 import io.lograft.table.upsert.InvalidRecordException;
 import io.lograft.table.upsert.RowChange;
@@ -16,6 +18,7 @@ import io.lograft.table.upsert.WholeRowChecker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.apache.iceberg.data.GenericRecord;
@@ -30,14 +33,24 @@ final class RowChangeReader {
         }
     }
 
+    private static final int SHAPES_MAX = 1_000;
+
     private final TableRecordDecoder decoder;
     private final IcebergRowBuilder rows;
     private final UpsertSourceChecker source;
+    private final DatabaseCopyTracker copy;
 
-    RowChangeReader(TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source) {
+    /** The types of a database's rows for the table, by their decoded types. Rows of one schema must share an instance. */
+    private final IdentityHashMap<TableValueType, TableValueType> rowShapes = new IdentityHashMap<>();
+
+    private Optional<TableValueType> newestShape = Optional.empty();
+
+    RowChangeReader(
+            TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source, DatabaseCopyTracker copy) {
         this.decoder = decoder;
         this.rows = rows;
         this.source = source;
+        this.copy = copy;
     }
 
     /**
@@ -47,16 +60,70 @@ final class RowChangeReader {
      */
     RowChange changeOf(int index, Entry record) throws IOException {
         Meaning meaning = meaningOf(record);
+        requireWholeRow(record, meaning);
         ChangeOrder order = new ChangeOrder(record.partition(), meaning.timeUs());
         if (meaning.kind() == RowChange.Kind.TRUNCATE) {
             source.checkTruncationOf(meaning.sourceTable());
+            track(record, meaning);
             return RowChange.truncation(index, order);
         }
         ByteBuffer key = keyOf(record, meaning);
         if (meaning.row() != null) {
             var unused = rows.rowOf(record, meaning.row());
         }
-        return new RowChange(index, meaning.kind(), order, key, source.noteChangeIn(meaning.sourceTable()));
+        track(record, meaning);
+        long insertedUs = meaning.envelope().map(DebeziumEnvelope::insertedUs).orElse(ChangeOrder.NO_TIME);
+        return new RowChange(index, meaning.kind(), order, key, insertedUs, source.noteChangeIn(meaning.sourceTable()));
+    }
+
+    private void requireWholeRow(Entry record, Meaning meaning) throws InvalidRecordException {
+        if (meaning.envelope().isPresent()) {
+            WholeRowChecker.checkChange(meaning.envelope().get());
+        } else if (meaning.row() != null) {
+            WholeRowChecker.checkPlainRow(meaning.row().row(), headerOf(record, DebeziumEnvelope.CONNECTOR_HEADER));
+            if (!decoder.ignoresSchemaIds()) {
+                WholeRowChecker.checkText(meaning.row().row());
+            }
+        }
+    }
+
+    private void track(Entry record, Meaning meaning) throws IOException {
+        if (meaning.envelope().isEmpty()) {
+            return;
+        }
+        DebeziumEnvelope envelope = meaning.envelope().get();
+        TableValueType shape = rowShapeOf(envelope);
+        if (copy.note(envelope, meaning.timeUs(), rows.columnIdsOf(shape))) {
+            newestShape = Optional.of(shape);
+        }
+        if (headerOf(record, DebeziumEnvelope.FORMER_KEY_HEADER).isPresent()) {
+            copy.noteNewKey(envelope, meaning.timeUs());
+        }
+    }
+
+    private TableValueType rowShapeOf(DebeziumEnvelope envelope) {
+        if (rowShapes.size() == SHAPES_MAX) {
+            rowShapes.clear();
+        }
+        return rowShapes.computeIfAbsent(envelope.after().shape(), TableValueType::withoutPlainTypes);
+    }
+
+    /** Returns the type of the database's rows, if this round has had the newest of Debezium's changes. */
+    Optional<TableValueType> newestShape() {
+        return newestShape;
+    }
+
+    /** Returns the time of any record, also of an invalid one. */
+    long timeOf(Entry record) throws IOException {
+        try {
+            return meaningOf(record).timeUs();
+        } catch (InvalidRecordException withoutTime) {
+            return timestampOf(record);
+        }
+    }
+
+    private static long timestampOf(Entry record) {
+        return record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
     }
 
     /** Returns the row of an upsert. */
@@ -68,28 +135,22 @@ final class RowChangeReader {
     }
 
     private Meaning meaningOf(Entry record) throws IOException {
-        long timeUs = record.hasTimestamp() ? record.timestampMs() * 1_000 : ChangeOrder.NO_TIME;
+        long timeUs = timestampOf(record);
         if (record.value() == null) {
             return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, Optional.empty());
         }
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
         if (envelope.isEmpty()) {
-            if (!decoder.ignoresSchemaIds()) {
-                WholeRowChecker.checkText(value.row());
-            }
-            WholeRowChecker.checkPlainRow(value.row(), headerOf(record, DebeziumEnvelope.CONNECTOR_HEADER));
             return new Meaning(RowChange.Kind.UPSERT, timeUs, value, envelope);
         }
         RowChange.Kind kind = envelope.get().kind();
-        WholeRowChecker.checkChange(envelope.get());
+        DecodedTableRow after = new DecodedTableRow(
+                rowShapeOf(envelope.get()), envelope.get().after().value());
         return new Meaning(
                 kind,
                 envelope.get().timeUs().orElse(timeUs),
-                kind == RowChange.Kind.UPSERT
-                        ? new DecodingOutcome.Decoded(
-                                value.schemaId(), envelope.get().after())
-                        : null,
+                kind == RowChange.Kind.UPSERT ? new DecodingOutcome.Decoded(value.schemaId(), after) : null,
                 envelope);
     }
 

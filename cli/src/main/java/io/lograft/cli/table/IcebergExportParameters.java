@@ -40,6 +40,7 @@ public record IcebergExportParameters(
         Duration maintenanceInterval,
         Optional<Adoption> adoption,
         boolean acceptsGaps,
+        Optional<UnconfirmedRows> unconfirmedRows,
         boolean isUntilEnd,
         Duration startTimeout) {
 
@@ -85,6 +86,12 @@ public record IcebergExportParameters(
         public boolean isByCatalog() {
             return credentials.equals(CloudStoreSettings.BY_CATALOG);
         }
+    }
+
+    /** What happens to the rows of a table with upserts that may differ from their source. */
+    public enum UnconfirmedRows {
+        KEEP,
+        DELETE
     }
 
     /** Where a table continues in another cluster or topic than the one that it was written from. */

@@ -147,6 +147,13 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     private boolean acceptsGaps;
 
     @Option(
+            names = "--unconfirmed",
+            paramLabel = "keep|delete",
+            description = "With --upsert and --until-end, decide on the rows that may differ from the source. Keep them"
+                    + " if they are right, or delete those that a whole snapshot has not replaced.")
+    private IcebergExportParameters.UnconfirmedRows unconfirmedRows;
+
+    @Option(
             names = "--adopt",
             arity = "0..1",
             fallbackValue = "auto",
@@ -194,6 +201,9 @@ final class IcebergTableRunCommand implements Callable<Integer> {
         require(
                 catalog != null || (namespace == null && catalogConfig == null),
                 "--namespace and --catalog-config need --catalog");
+        require(
+                unconfirmedRows == null || (isUpsert && isUntilEnd),
+                "--unconfirmed is a decision for one run, so it needs --upsert and --until-end");
         require(commitInterval.isPositive(), "--commit-interval must be more than 0");
         require(
                 tableProperties.keySet().stream().noneMatch(key -> key.startsWith("lograft.")),
@@ -231,6 +241,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
                 upkeepInterval,
                 Optional.ofNullable(adoption),
                 acceptsGaps,
+                Optional.ofNullable(unconfirmedRows),
                 isUntilEnd,
                 startTimeout.orElse(isUntilEnd ? StartTimeoutOption.OF_JOB : StartTimeoutOption.UNLIMITED));
     }

@@ -16,11 +16,26 @@ import java.util.Optional;
  * the table is unreachable.
  *
  * @param reason why the table does not advance; empty if it does
+ * @param difference how and why the table may differ from the database's table that it copies; empty without a sign of that
  * @param errorRows the number of rows whose record could not be decoded
  */
 public record IcebergTableStatus(
-        String table, State state, String reason, long rows, long errorRows, Optional<Instant> lastCommit) {
-    /** An offset's metadata may have 4,096 bytes, and JSON needs up to six for a character. */
+        String table,
+        State state,
+        String reason,
+        String difference,
+        long rows,
+        long errorRows,
+        Optional<Instant> lastCommit) {
+    /** The error of the commands that find a table with a {@link #difference}. */
+    public static final String DIFFERS_ERROR = "TABLE_DIFFERS";
+
+    /** What ends each {@link #difference}. */
+    public static final String CURE = "Have Debezium take a snapshot of the source table. If rows are left after all"
+            + " of it is written, the source no longer has them, and table run --until-end --unconfirmed delete removes"
+            + " them. If you know that the rows are right, give --unconfirmed keep instead";
+
+    /** An offset's metadata may have 4,096 bytes, and JSON needs up to three for a character that it does not escape. */
     private static final int REASON_CHARS_MAX = 450;
 
     private static final int TABLE_CHARS_MAX = 200;
@@ -32,7 +47,11 @@ public record IcebergTableStatus(
         /** Something has failed, and the worker retries. */
         WAITING,
         /** A person has to act. */
-        STOPPED;
+        STOPPED,
+        /** A job with {@code --until-end} has written all its records. */
+        FINISHED,
+        /** The table gets its records, but has a {@link IcebergTableStatus#difference}. Only the command shows this. */
+        DIFFERS;
 
         @Override
         public String toString() {
@@ -42,20 +61,27 @@ public record IcebergTableStatus(
 
     /** Returns the status of a table that has not been read yet. */
     public static IcebergTableStatus unread(String table) {
-        return new IcebergTableStatus(table, State.RUNNING, "", 0, 0, Optional.empty());
+        return new IcebergTableStatus(table, State.RUNNING, "", "", 0, 0, Optional.empty());
     }
 
     public IcebergTableStatus withState(State next, String why) {
-        return new IcebergTableStatus(table, next, why, rows, errorRows, lastCommit);
+        return new IcebergTableStatus(table, next, why, difference, rows, errorRows, lastCommit);
     }
 
     public String encoded() {
         return Json.write(new IcebergTableStatus(
-                cut(table, TABLE_CHARS_MAX), state, cut(reason, REASON_CHARS_MAX), rows, errorRows, lastCommit));
+                cut(table, TABLE_CHARS_MAX),
+                state,
+                cut(reason, REASON_CHARS_MAX),
+                cut(difference, REASON_CHARS_MAX),
+                rows,
+                errorRows,
+                lastCommit));
     }
 
     private static String cut(String text, int charsMax) {
-        return text.length() > charsMax ? text.substring(0, charsMax) + "…" : text;
+        String plain = text.replaceAll("[\\p{Cntrl}\\p{Zl}\\p{Zp}]", " ");
+        return plain.length() > charsMax ? plain.substring(0, charsMax) + "…" : plain;
     }
 
     /** Parses an offset's metadata. Returns empty if another program wrote it, or the group's offsets were reset. */
@@ -69,6 +95,7 @@ public record IcebergTableStatus(
                     json.get("table").getAsString(),
                     State.valueOf(json.get("state").getAsString().toUpperCase(Locale.ROOT)),
                     json.get("reason").getAsString(),
+                    json.has("difference") ? json.get("difference").getAsString() : "",
                     json.get("rows").getAsLong(),
                     json.get("errorRows").getAsLong(),
                     Optional.of(json.get("lastCommit"))

@@ -4,6 +4,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,7 +34,8 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show how far the tables are, and why one does not advance.",
-            "It asks only the cluster, so it also works while a table's store or catalog is down."
+            "It asks only the cluster, so it also works while a table's store or catalog is down. It fails if a table"
+                    + " with upserts may differ from its source."
         },
         footer = {"", "Example:", "  lograft table status --topic orders"})
 final class IcebergTableStatusCommand extends ConnectedCommand {
@@ -72,7 +75,17 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                 .flatMap(id -> rowsOf(cluster, cluster.admin().groups().describe(id)).stream())
                 .filter(row -> topics.isEmpty() || topics.contains(row.topic()))
                 .toList();
-        return CliCommandResult.of(rows, out -> print(rows, out));
+        return CliCommandResult.of(rows, out -> print(rows, out)).then(() -> failIfAnyDiffers(rows));
+    }
+
+    private static void failIfAnyDiffers(List<Row> rows) {
+        String differing = rows.stream()
+                .filter(row -> !row.note().difference().isEmpty())
+                .map(Row::topic)
+                .collect(Collectors.joining(", "));
+        if (!differing.isEmpty()) {
+            throw new CliFailure(IcebergTableStatus.DIFFERS_ERROR, differing + ": " + IcebergTableStatus.CURE);
+        }
     }
 
     private static List<Row> rowsOf(Lograft cluster, GroupDescription group) {
@@ -89,7 +102,12 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                     .filter(member -> member.partitions().contains(new TopicPartition(topic, 0)))
                     .map(GroupDescription.Member::host)
                     .findFirst();
-            rows.add(new Row(topic, explained(note, worker, partitions), lagOf(partitions), group.groupId(), worker));
+            rows.add(new Row(
+                    topic,
+                    withDifference(explained(note, worker, partitions)),
+                    lagOf(partitions),
+                    group.groupId(),
+                    worker));
         });
         group.members().stream()
                 .flatMap(member -> IcebergTableStatus.topicsIn(member.clientId()).stream())
@@ -121,7 +139,7 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
             IcebergTableStatus note, Optional<String> worker, List<GroupDescription.Partition> partitions) {
         if (worker.isEmpty()) {
             return note.withState(
-                    IcebergTableStatus.State.STOPPED,
+                    note.state() == IcebergTableStatus.State.FINISHED ? note.state() : IcebergTableStatus.State.STOPPED,
                     note.reason().isEmpty() ? "no worker runs" : "no worker runs; the last one said: " + note.reason());
         }
         return partitions.stream()
@@ -134,6 +152,14 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                         "an open transaction holds back partition "
                                 + held.topicPartition().partition()))
                 .orElse(note);
+    }
+
+    private static IcebergTableStatus withDifference(IcebergTableStatus note) {
+        boolean advances =
+                note.state() == IcebergTableStatus.State.RUNNING || note.state() == IcebergTableStatus.State.FINISHED;
+        return advances && !note.difference().isEmpty()
+                ? note.withState(IcebergTableStatus.State.DIFFERS, note.reason())
+                : note;
     }
 
     private static OptionalLong lagOf(List<GroupDescription.Partition> partitions) {
@@ -164,9 +190,10 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                     note.table());
         }
         out.print(table);
-        rows.stream()
-                .filter(row -> !row.note().reason().isEmpty())
-                .forEach(row -> out.println(TerminalEscaper.escapeLine(
-                        row.topic() + ": " + row.note().reason())));
+        for (Row row : rows) {
+            Stream.of(row.note().reason(), row.note().difference())
+                    .filter(text -> !text.isEmpty())
+                    .forEach(text -> out.println(TerminalEscaper.escapeLine(row.topic() + ": " + text)));
+        }
     }
 }

@@ -11,24 +11,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IcebergTableStatusTest {
     @Test
     void aNoteComesBackAndOtherMetadataIsNone() {
         IcebergTableStatus note = new IcebergTableStatus(
-                "lake.größe", IcebergTableStatus.State.WAITING, "\"why\"", 7, 1, Optional.of(Instant.EPOCH));
+                "lake.größe", IcebergTableStatus.State.WAITING, "\"why\"", "3 rows", 7, 1, Optional.of(Instant.EPOCH));
 
         assertThat(IcebergTableStatus.decode(note.encoded())).contains(note);
         assertThat(Stream.of("", "{", "[]", "{\"table\":1}", note.encoded().replace("waiting", "later")))
                 .allMatch(text -> IcebergTableStatus.decode(text).isEmpty());
     }
 
-    @Test
-    void anyNoteFitsIntoTheMetadataOfAnOffset() {
-        String worst = "\1".repeat(5_000);
+    @ParameterizedTest
+    @ValueSource(chars = {'\1', '"', '€', 0x2028})
+    void anyNoteFitsIntoTheMetadataOfAnOffset(char letter) {
+        String worst = String.valueOf(letter).repeat(5_000);
 
-        assertThat(IcebergTableStatus.unread(worst)
-                        .withState(IcebergTableStatus.State.STOPPED, worst)
+        assertThat(new IcebergTableStatus(worst, IcebergTableStatus.State.STOPPED, worst, worst, 0, 0, Optional.empty())
                         .encoded()
                         .getBytes(UTF_8))
                 .hasSizeLessThanOrEqualTo(4_096);

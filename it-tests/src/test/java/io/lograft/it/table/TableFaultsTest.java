@@ -148,7 +148,7 @@ class TableFaultsTest {
         List<String> committed = feed.readByKafka(brokers.kafkaBootstrap());
         TableWorkers.untilEnd(brokers.bootstrap(), options).orFail();
         assertThat(operator.runs("table status"))
-                .containsPattern("orders +stopped +" + committed.size() + " +" + committed.size() / 40 + " ");
+                .containsPattern("orders +finished +" + committed.size() + " +" + committed.size() / 40 + " ");
         return committed;
     }
 }

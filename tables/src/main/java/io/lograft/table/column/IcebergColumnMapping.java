@@ -44,6 +44,8 @@ public final class IcebergColumnMapping {
     private final List<TableColumnLink> links = new ArrayList<>();
     private final Fields top;
     private final TableColumns needed;
+    private final Map<Integer, String> fieldNames = new LinkedHashMap<>();
+    private final List<Integer> columnIds;
     private int lastId;
 
     /** Those of the row that is being filled. */
@@ -54,6 +56,22 @@ public final class IcebergColumnMapping {
         lastId = table.lastId();
         top = fields(TableColumnLink.TOP, table.schema().asStruct(), shape, "");
         needed = table.with(top.type(), lastId, links);
+        for (Slot slot : top.slots()) {
+            fieldNames.put(
+                    top.type().fields().get(slot.position()).fieldId(),
+                    shape.fields().get(slot.index()).name());
+        }
+        columnIds = List.copyOf(fieldNames.keySet());
+    }
+
+    /** Returns the ids of the top-level columns that the value fills, in the order of its fields. */
+    public List<Integer> columnIds() {
+        return columnIds;
+    }
+
+    /** Returns the table's columns after each field's present column has taken the name of the field's former one. */
+    public TableColumns withNamesOfFields() {
+        return RetypedColumnRenamer.renamed(table, fieldNames);
     }
 
     /** Returns the columns that the table must have first. It is the given object if the table has them. */

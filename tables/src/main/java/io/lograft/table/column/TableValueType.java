@@ -70,6 +70,28 @@ public sealed interface TableValueType {
         }
     }
 
+    /** Returns the type of a database's row, whose dates, times and decimals take no column of their plain types. */
+    static TableValueType withoutPlainTypes(TableValueType shape) {
+        return switch (shape) {
+            case Declared declared ->
+                new Declared(declared.type(), declared.toType(), declared.type(), declared.toType(), "");
+            case ListOf list -> new ListOf(withoutPlainTypes(list.element()));
+            case Struct struct ->
+                new Struct(
+                        struct.fields().stream()
+                                .map(field -> new Field(
+                                        field.name(),
+                                        withoutPlainTypes(field.shape()),
+                                        field.identity(),
+                                        field.aliases(),
+                                        field.branchName()))
+                                .toList(),
+                        struct.isUnion(),
+                        struct.recordName());
+            default -> shape;
+        };
+    }
+
     /** Returns the type within all lists and maps. */
     static TableValueType innermost(TableValueType shape) {
         return switch (shape) {

@@ -35,6 +35,18 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
         return new TableSourceTopicState(origin, partitionCount, ended);
     }
 
+    /** Returns true if a partition has had records before these positions, or before its start. */
+    public boolean hasHadRecordsBefore(Map<Integer, TableSourceOffset> marks) {
+        return logs.entrySet().stream().anyMatch(log -> {
+            long offset =
+                    marks.getOrDefault(log.getKey(), TableSourceOffset.at(0)).offset();
+            return log.getValue()
+                            .gaps()
+                            .countBetween(0, Math.max(offset, log.getValue().start()))
+                    > 0;
+        });
+    }
+
     /** The first partition whose leader has not answered. */
     public OptionalInt offlinePartition() {
         return IntStream.range(0, partitionCount)

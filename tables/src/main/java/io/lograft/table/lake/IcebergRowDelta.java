@@ -1,6 +1,7 @@
 package io.lograft.table.lake;
 
 import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.ChangeOrder;
 import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.upsert.NewestChanges;
 import io.lograft.table.upsert.RowChange;
@@ -8,8 +9,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
@@ -44,6 +49,9 @@ public final class IcebergRowDelta {
     private final List<DeleteFile> addedDeletes = new ArrayList<>();
     private final List<DataFile> removedRows = new ArrayList<>();
     private final List<DeleteFile> removedDeletes = new ArrayList<>();
+
+    /** The deleted positions, after this commit, of the files in which it deletes rows. */
+    private final Map<String, PositionDeleteIndex> deletedByUrl = new HashMap<>();
 
     private long rowCount;
     private long deletedErrorRows;
@@ -124,6 +132,7 @@ public final class IcebergRowDelta {
             }
         }
         if (hasDeleted) {
+            deletedByUrl.put(file.location(), deleted);
             rowCount -= deleted.cardinality() - IcebergPositionDeletes.countOf(task);
             removedDeletes.addAll(IcebergPositionDeletes.ownFilesOf(task));
             if (deleted.cardinality() == file.recordCount()) {
@@ -132,6 +141,34 @@ public final class IcebergRowDelta {
                 addedDeletes.add(IcebergPositionDeletes.write(lake, file, deleted, now));
             }
         }
+    }
+
+    /** Returns the change times of the stored rows up to this time, without those that this commit deletes. */
+    public LongSummaryStatistics timesOfRowsUpTo(long upToUs) throws IOException {
+        LongSummaryStatistics times = new LongSummaryStatistics();
+        if (base == null) {
+            return times;
+        }
+        Expression old = Expressions.lessThanOrEqual(IcebergMetadataColumns.CHANGE_TIME, upToUs);
+        try (CloseableIterable<FileScanTask> tasks = table.newScan()
+                .useSnapshot(base.snapshotId())
+                .filter(old)
+                .planWith(IcebergThreadPool.THREADS)
+                .planFiles()) {
+            for (FileScanTask task : tasks) {
+                PositionDeleteIndex deleted = Objects.requireNonNullElseGet(
+                        deletedByUrl.get(task.file().location()), () -> IcebergPositionDeletes.read(lake, task));
+                try (IcebergKeyReader rows = new IcebergKeyReader(lake, task.file(), old)) {
+                    while (rows.next()) {
+                        long timeUs = rows.order().timeUs();
+                        if (timeUs != ChangeOrder.NO_TIME && timeUs <= upToUs && !deleted.isDeleted(rows.position())) {
+                            times.accept(timeUs);
+                        }
+                    }
+                }
+            }
+        }
+        return times;
     }
 
     public void addRows(List<DataFile> files) {

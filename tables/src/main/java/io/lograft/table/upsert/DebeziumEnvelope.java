@@ -2,10 +2,13 @@ package io.lograft.table.upsert;
 
 import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableValueType;
+import io.lograft.table.commit.ChangeOrder;
+import io.lograft.table.commit.DatabaseCopyState;
 import io.lograft.table.decode.DecodedTableRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -88,6 +91,31 @@ public record DebeziumEnvelope(
                 .filter(String.class::isInstance)
                 .map(String::valueOf)
                 .collect(Collectors.joining("."));
+    }
+
+    DatabaseCopyState.Phase phase() {
+        if (!operation.equals("r")) {
+            return DatabaseCopyState.Phase.STREAM;
+        }
+        return switch (String.valueOf(source.get("snapshot"))) {
+            case "incremental" -> DatabaseCopyState.Phase.STREAM;
+            case "first", "first_in_data_collection" -> DatabaseCopyState.Phase.SNAPSHOT_START;
+            case "last", "last_in_data_collection" -> DatabaseCopyState.Phase.SNAPSHOT_END;
+            default -> DatabaseCopyState.Phase.SNAPSHOT;
+        };
+    }
+
+    /** Returns when the database made this insert, by its own clock. Any other change has {@link ChangeOrder#NO_TIME}. */
+    public long insertedUs() {
+        return operation.equals("c") ? timeIn(source).orElse(ChangeOrder.NO_TIME) : ChangeOrder.NO_TIME;
+    }
+
+    boolean isOfPostgresql() {
+        return POSTGRESQL.equals(source.get("connector"));
+    }
+
+    boolean hasNull() {
+        return after.value() instanceof Object[] values && Stream.of(values).anyMatch(Objects::isNull);
     }
 
     /** Returns true if this is the update of a row with columns, and not that of a document. */

@@ -26,10 +26,18 @@ import org.apache.iceberg.types.Comparators;
  * #noteDeletedKey}. Then ask for the {@link #rows} and the {@link #deletions} to write.
  */
 public final class NewestChanges {
+    /** How far the database's clock may be ahead of the connector's. */
+    private static final long CLOCK_SKEW_US = 1_000_000;
+
+    /** An insert for a key that still had a row, with the times of both. */
+    public record Collision(long rowUs, long insertUs) {}
+
     /** What is known about one key. */
     private static final class KeyState {
+        final RowChange first;
+
         /** The newest change of the round. */
-        final RowChange change;
+        RowChange change;
 
         /** Null unless the table has a row. */
         ChangeOrder stored;
@@ -37,8 +45,9 @@ public final class NewestChanges {
         /** The newest deletion of earlier rounds in each partition. */
         List<ChangeOrder> deletions = List.of();
 
-        KeyState(RowChange change) {
-            this.change = change;
+        KeyState(RowChange first) {
+            this.first = first;
+            change = first;
         }
 
         void noteDeletion(ChangeOrder deletion) {
@@ -65,6 +74,8 @@ public final class NewestChanges {
     private final Map<Integer, ChangeOrder> truncations = new HashMap<>();
 
     private Optional<ChangeOrder> newestTruncation;
+    private Optional<Collision> collision = Optional.empty();
+    private long deletesUpToUs = ChangeOrder.NO_TIME;
 
     /**
      * Applies the changes to each other.
@@ -125,14 +136,40 @@ public final class NewestChanges {
             return;
         }
         KeyState state = states.get(change.key());
-        if (state == null || change.order().replaces(state.change.order())) {
+        if (state == null) {
             states.put(change.key(), new KeyState(change));
+        } else if (change.order().replaces(state.change.order())) {
+            if (state.change.kind() == RowChange.Kind.UPSERT) {
+                noteIfColliding(state.change.order(), change);
+            }
+            state.change = change;
         }
+    }
+
+    /** Debezium repeats inserts after a crash, but the database made those before the row was captured. */
+    private void noteIfColliding(ChangeOrder row, RowChange next) {
+        if (row.partition() == next.order().partition()
+                && row.timeUs() + CLOCK_SKEW_US < next.insertedUs()
+                && collision
+                        .map(known -> known.insertUs() < next.order().timeUs())
+                        .orElse(true)) {
+            collision = Optional.of(new Collision(row.timeUs(), next.order().timeUs()));
+        }
+    }
+
+    /** Returns the newest collision. Ask after the table's rows have been shown. */
+    public Optional<Collision> collision() {
+        return collision;
+    }
+
+    /** Has the stored rows up to this time deleted. Rows that the table's owner has inserted have no time, and stay. */
+    public void deleteStoredRowsUpTo(long timeUs) {
+        deletesUpToUs = timeUs;
     }
 
     /** Returns true if any stored row may be deleted, whatever its key is. */
     public boolean truncates() {
-        return !truncations.isEmpty();
+        return !truncations.isEmpty() || deletesUpToUs != ChangeOrder.NO_TIME;
     }
 
     public Optional<ChangeOrder> newestTruncation() {
@@ -151,6 +188,9 @@ public final class NewestChanges {
 
     /** Notes a row of the table, and returns true if it must be deleted. The key is not kept. */
     public boolean replaces(ByteBuffer key, ChangeOrder row) {
+        if (row.timeUs() != ChangeOrder.NO_TIME && row.timeUs() <= deletesUpToUs) {
+            return true;
+        }
         for (ChangeOrder truncation : truncations.values()) {
             if (truncation.replaces(row)) {
                 return true;
@@ -161,6 +201,7 @@ public final class NewestChanges {
             return false;
         }
         state.stored = row;
+        noteIfColliding(row, state.first);
         return state.isNewest();
     }
 

@@ -8,9 +8,11 @@ import java.nio.ByteBuffer;
  *
  * @param index the record's place in its round
  * @param key the bytes of its {@link RowKey}; null for a truncation
+ * @param insertedUs see {@link DebeziumEnvelope#insertedUs}
  * @param isOfOtherTable true if it comes from another source table than the truncations
  */
-public record RowChange(int index, Kind kind, ChangeOrder order, ByteBuffer key, boolean isOfOtherTable) {
+public record RowChange(
+        int index, Kind kind, ChangeOrder order, ByteBuffer key, long insertedUs, boolean isOfOtherTable) {
     public enum Kind {
         UPSERT,
 
@@ -21,6 +23,6 @@ public record RowChange(int index, Kind kind, ChangeOrder order, ByteBuffer key,
     }
 
     public static RowChange truncation(int index, ChangeOrder order) {
-        return new RowChange(index, Kind.TRUNCATE, order, null, false);
+        return new RowChange(index, Kind.TRUNCATE, order, null, ChangeOrder.NO_TIME, false);
     }
 }

@@ -1,0 +1,133 @@
+package io.lograft.table.commit;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What a table of Debezium's changes knows about its source, and why it may differ from it. All times are those at
+ * which Debezium captured the changes.
+ *
+ * @param snapshotUs the time of the newest record of any snapshot
+ * @param formerRowsSinceUs the time since which updates have had their former rows, or {@link Long#MAX_VALUE}
+ * @param doubts ordered by their times. The last one stays after its rows have gone, because another partition may
+ *     still have older records
+ * @param unconfirmedRows how many rows are not newer than the last doubt
+ */
+public record DatabaseCopyState(
+        Change newest, long snapshotUs, long formerRowsSinceUs, List<Doubt> doubts, long unconfirmedRows) {
+    public static final DatabaseCopyState NEW = new DatabaseCopyState(
+            new Change(ChangeOrder.NO_TIME, Phase.STREAM, List.of()),
+            ChangeOrder.NO_TIME,
+            Long.MAX_VALUE,
+            List.of(),
+            0);
+
+    /** Where a change stands in a full snapshot. An incremental snapshot is a part of the stream. */
+    public enum Phase {
+        STREAM,
+        SNAPSHOT_START,
+        SNAPSHOT,
+        SNAPSHOT_END
+    }
+
+    /**
+     * What a change shows of its source table.
+     *
+     * @param columnIds the table's columns for the source's columns, in the source's order; empty if they are unknown
+     */
+    public record Change(long timeUs, Phase phase, List<Integer> columnIds) {}
+
+    /**
+     * A reason why rows may differ from the source.
+     *
+     * @param upToUs the rows up to this time are concerned
+     * @param voidAfterUs a truncation after this time ends the doubt
+     * @param mayLackRows true if rows may also be missing, until a snapshot follows
+     */
+    public record Doubt(String cause, long upToUs, long voidAfterUs, boolean mayLackRows) {}
+
+    /** Returns the time up to which rows are unconfirmed, or {@link ChangeOrder#NO_TIME}. */
+    public long unconfirmedUpToUs() {
+        return doubts.isEmpty() ? ChangeOrder.NO_TIME : doubts.getLast().upToUs();
+    }
+
+    /** Says how and why the table may differ from its source. The text is empty if there is no sign of that. */
+    public String difference() {
+        if (unconfirmedRows == 0 && doubts.stream().noneMatch(Doubt::mayLackRows)) {
+            return "";
+        }
+        String what = unconfirmedRows == 0
+                ? "the table may lack rows of its source"
+                : unconfirmedRows + (unconfirmedRows == 1 ? " row" : " rows")
+                        + " may differ from the source (_change_time_us <= " + unconfirmedUpToUs() + ")";
+        return what + ": " + doubts.stream().map(Doubt::cause).collect(Collectors.joining("; "));
+    }
+
+    JsonObject encoded() {
+        JsonObject json = new JsonObject();
+        json.addProperty("time", newest.timeUs());
+        json.addProperty("phase", newest.phase().name());
+        json.addProperty("columns", asRanges(newest.columnIds()));
+        json.addProperty("snapshot", snapshotUs);
+        json.addProperty("formerRows", formerRowsSinceUs);
+        JsonArray all = new JsonArray();
+        for (Doubt doubt : doubts) {
+            JsonArray parts = new JsonArray();
+            parts.add(doubt.cause());
+            parts.add(doubt.upToUs());
+            parts.add(doubt.voidAfterUs());
+            parts.add(doubt.mayLackRows());
+            all.add(parts);
+        }
+        json.add("doubts", all);
+        json.addProperty("unconfirmed", unconfirmedRows);
+        return json;
+    }
+
+    /** Each snapshot of the table stores the ids, so they are written as in {@code 16-40 43-43}. */
+    private static String asRanges(List<Integer> ids) {
+        List<String> ranges = new ArrayList<>();
+        int first = 0;
+        for (int next = 1; next <= ids.size(); next++) {
+            if (next == ids.size() || ids.get(next) != ids.get(next - 1) + 1) {
+                ranges.add(ids.get(first) + "-" + ids.get(next - 1));
+                first = next;
+            }
+        }
+        return String.join(" ", ranges);
+    }
+
+    static DatabaseCopyState decode(JsonObject json) {
+        return new DatabaseCopyState(
+                new Change(
+                        json.get("time").getAsLong(),
+                        Phase.valueOf(json.get("phase").getAsString()),
+                        idsIn(json.get("columns").getAsString())),
+                json.get("snapshot").getAsLong(),
+                json.get("formerRows").getAsLong(),
+                json.getAsJsonArray("doubts").asList().stream()
+                        .map(JsonElement::getAsJsonArray)
+                        .map(parts -> new Doubt(
+                                parts.get(0).getAsString(),
+                                parts.get(1).getAsLong(),
+                                parts.get(2).getAsLong(),
+                                parts.get(3).getAsBoolean()))
+                        .toList(),
+                json.get("unconfirmed").getAsLong());
+    }
+
+    private static List<Integer> idsIn(String ranges) {
+        return Stream.of(ranges.split(" ", -1))
+                .filter(range -> !range.isEmpty())
+                .map(range -> range.split("-", 2))
+                .flatMap(ends -> IntStream.rangeClosed(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]))
+                        .boxed())
+                .toList();
+    }
+}
