@@ -74,6 +74,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     public Written write(IcebergCommitRecordBuffer round, TableCommitOffsets offsets) throws IOException {
         List<Entry> records = List.copyOf(round.records());
         round.records().clear();
+        noteRowsOfEarlierVersion();
         List<RowChange> all = changesOf(records);
         if (reader.newestShape().isPresent()) {
             writer.rows().renameColumnsFor(reader.newestShape().get());
@@ -90,6 +91,15 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         return write(records, new NewestChanges(all, state.truncation()), offsets);
     }
 
+    private void noteRowsOfEarlierVersion() throws IOException {
+        if (state.isUnreviewedCopy()) {
+            long newestUs = new IcebergRowDelta(table, now)
+                    .timesOfRowsUpTo(Long.MAX_VALUE)
+                    .getMax();
+            copy.noteUnreviewedRows(newestUs, table.columns().valueColumnIds());
+        }
+    }
+
     /** Returns the time from which on the round has the records of all its partitions. */
     private static long newestFirstTime(List<RowChange> all) {
         Map<Integer, Long> firstUs = new HashMap<>();
@@ -103,6 +113,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
      * decision, it only counts them.
      */
     Written review(Optional<UnconfirmedRows> decision) throws IOException {
+        noteRowsOfEarlierVersion();
         NewestChanges changes = new NewestChanges(List.of(), state.truncation());
         List<String> notes = new ArrayList<>();
         if (decision.isPresent() && !state.difference().isEmpty()) {
@@ -132,11 +143,6 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private Written write(List<Entry> records, NewestChanges changes, TableCommitOffsets offsets) throws IOException {
         layout.applyPartitioningTo(table);
         IcebergRowDelta delta = new IcebergRowDelta(table, now);
-        if (state.isUnreviewedCopy()) {
-            copy.noteMissedChanges(
-                    "Lograft 0.8.0 has written them, and could erase or mix up values",
-                    delta.timesOfRowsUpTo(Long.MAX_VALUE).getMax());
-        }
         delta.deleteReplacedRows(changes);
         delta.addRows(writeRows(records, changes.rows()));
         // With a single partition, no older record can follow a deletion.

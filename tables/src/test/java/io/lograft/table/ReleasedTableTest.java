@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -136,6 +138,25 @@ class ReleasedTableTest {
         topic.maintain();
         assertThat(topic.storedRows()).as("after the upkeep").isEqualTo(rows);
         assertThat(topic.setup.lake.table().schema().columns()).isEqualTo(columns);
+    }
+
+    @Test
+    @Tag("slow")
+    void theRowsOfVersion080AreUnconfirmedUntilASnapshotReplacesThem() throws Exception {
+        UpsertRig topic = new UpsertRig(2);
+        RELEASED_COMMITS.forEach(changes -> send(topic, changes));
+        unpack(FOLDER.resolve("0.8.0/upserts-v2.zip"), topic.setup.lake);
+        topic.review(Optional.empty());
+        assertThat(topic.difference())
+                .startsWith("6 rows may differ from the source (_change_time_us <= 41000): Lograft 0.8.0");
+
+        send(
+                topic,
+                Stream.of(1, 2, 5, 6, 7, 8)
+                        .map(id -> new Change(0, 100 + id, "r", id, "new", "new"))
+                        .toList());
+
+        assertThat(topic.difference()).isEmpty();
     }
 
     private static void recordUpserts(String format, Path archive) throws IOException {

@@ -2,6 +2,7 @@ package io.lograft.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.cli.table.IcebergExportParameters.UnconfirmedRows;
 import io.lograft.cli.table.IcebergTableKind;
 import io.lograft.model.OffsetGaps;
 import io.lograft.record.RecordHeader;
@@ -38,6 +39,7 @@ final class UpsertRig {
     private final List<List<Entry>> partitions = new ArrayList<>();
     private final TableCatchUpTracker catchUp = new TableCatchUpTracker();
     private final Map<Integer, Integer> openTransactions = new HashMap<>();
+    private final Map<Integer, Integer> logStarts = new HashMap<>();
     private Instant now = TestLake.NOW;
 
     UpsertRig(int partitionCount) {
@@ -81,15 +83,10 @@ final class UpsertRig {
      */
     Optional<IcebergRoundWriter.Written> write(IntUnaryOperator recordsMax) throws IOException {
         now = now.plusSeconds(1);
-        Map<Integer, TableSourceTopicState.Log> logs = new HashMap<>();
-        for (List<Entry> log : partitions) {
-            long end = openTransactions.getOrDefault(logs.size(), log.size());
-            logs.put(logs.size(), new TableSourceTopicState.Log(0, end, log.size(), OffsetGaps.NONE, -1));
-        }
-        TableSourceTopicState topic = new TableSourceTopicState(TestLake.ORIGIN, logs.size(), logs);
+        TableSourceTopicState topic = topic();
         IcebergTable table = setup.lake.load();
         setup.layout.applyTo(table);
-        TableCommitCore core = new TableCommitCore(Optional.empty(), false);
+        TableCommitCore core = new TableCommitCore(Optional.empty(), true);
         Map<Integer, TableSourceOffset> start =
                 ((TableCommitCore.ReadFrom) core.begin(table.position(), topic)).marks();
         catchUp.update(topic, now, start);
@@ -99,7 +96,7 @@ final class UpsertRig {
         // The last partition comes first, as it has the newer records of keys that have moved there.
         for (int partition = partitions.size() - 1; partition >= 0; partition--) {
             partitions.get(partition).stream()
-                    .limit(logs.get(partition).end())
+                    .limit(topic.logs().get(partition).end())
                     .skip(start.get(partition).offset())
                     .limit(recordsMax.applyAsInt(partition))
                     .forEach(record -> {
@@ -112,6 +109,34 @@ final class UpsertRig {
                 ? Optional.empty()
                 : Optional.of(new IcebergUpsertWriter(table, topic, setup.decoder(), setup.layout, now)
                         .write(round, offsets.get()));
+    }
+
+    private TableSourceTopicState topic() {
+        Map<Integer, TableSourceTopicState.Log> logs = new HashMap<>();
+        for (List<Entry> log : partitions) {
+            long start = logStarts.getOrDefault(logs.size(), 0);
+            long end = openTransactions.getOrDefault(logs.size(), log.size());
+            logs.put(logs.size(), new TableSourceTopicState.Log(start, end, log.size(), OffsetGaps.NONE, -1));
+        }
+        return new TableSourceTopicState(TestLake.ORIGIN, logs.size(), logs);
+    }
+
+    /** Deletes a partition's records, as retention does. The worker accepts the gap. */
+    void deleteRecords(int partition) {
+        logStarts.put(partition, partitions.get(partition).size());
+    }
+
+    /** Does what a worker does at its start, with or without {@code --unconfirmed}. */
+    void review(Optional<UnconfirmedRows> decision) throws IOException {
+        IcebergUpsertWriter writer =
+                new IcebergUpsertWriter(setup.lake.load(), topic(), setup.decoder(), setup.layout, now);
+        assertThat(commit(writer.review(decision))).isTrue();
+    }
+
+    /** Commits, and returns what the table's status says about its source. */
+    String difference() throws IOException {
+        commit();
+        return setup.lake.load().position().upsert().orElseThrow().difference();
     }
 
     boolean commit(IcebergRoundWriter.Written written) throws IOException {

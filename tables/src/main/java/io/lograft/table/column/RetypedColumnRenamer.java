@@ -2,6 +2,7 @@ package io.lograft.table.column;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.iceberg.types.Types;
@@ -25,12 +26,15 @@ final class RetypedColumnRenamer {
             if (former == null || fieldNames.containsKey(link.id()) || !IcebergMetadataColumns.isOfValue(link)) {
                 continue;
             }
+            // A column that the table's owner has renamed keeps its name.
+            String prefix = former.name().toLowerCase(Locale.ROOT) + "__";
             fieldNames.entrySet().stream()
                     .filter(field ->
                             TableColumnResolver.escaped(field.getValue()).equalsIgnoreCase(former.name()))
+                    .map(field -> table.schema().findField(field.getKey()))
+                    .filter(present -> present.name().toLowerCase(Locale.ROOT).startsWith(prefix))
                     .findFirst()
-                    .ifPresent(field ->
-                            passName(table, columns, former, table.schema().findField(field.getKey())));
+                    .ifPresent(present -> passName(table, columns, former, present));
         }
         return table.with(Types.StructType.of(columns), table.lastId(), List.of());
     }

@@ -153,6 +153,14 @@ public final class TableColumns {
         return linksIn(TableColumnLink.TOP).stream().anyMatch(IcebergMetadataColumns::isOfValue);
     }
 
+    /** Returns the ids of the top-level columns that are no metadata columns. */
+    public List<Integer> valueColumnIds() {
+        return schema.columns().stream()
+                .map(Types.NestedField::fieldId)
+                .filter(id -> IcebergMetadataColumns.isOfValue(links.get(id)))
+                .toList();
+    }
+
     /** Returns true if values have had columns for their fields, and none has had a single column. */
     public boolean hasOnlyFields() {
         return hasValues() && topLinksWith(WHOLE_VALUE).findAny().isEmpty();

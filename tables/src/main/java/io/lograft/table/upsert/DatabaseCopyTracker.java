@@ -126,14 +126,20 @@ public final class DatabaseCopyTracker {
                 false));
     }
 
-    public void noteSkipped(long timeUs) {
-        formerRowsSinceUs = Long.MAX_VALUE;
-        noteMissedChanges("records were skipped", timeUs);
+    /** Notes the newest row and the columns of a table that Lograft 0.8.0 has written. Call it before any change. */
+    public void noteUnreviewedRows(long newestUs, List<Integer> columnIds) {
+        newest = new Change(newestUs, Phase.STREAM, columnIds);
+        noteMissedChanges("Lograft 0.8.0 has written the table, and could erase or mix up values", newestUs);
     }
 
-    /** Notes that the table lacks changes of the source up to this time. */
+    public void noteSkipped(long timeUs) {
+        formerRowsSinceUs = Long.MAX_VALUE;
+        add(new Doubt("records were skipped", timeUs, timeUs, true));
+    }
+
+    /** Notes that the table lacks changes of unknown times, which may have followed any truncation. */
     public void noteMissedChanges(String cause, long upToUs) {
-        add(new Doubt(cause, upToUs, upToUs, true));
+        add(new Doubt(cause, upToUs, Long.MAX_VALUE, true));
     }
 
     private void doubt(String cause, long upToUs) {

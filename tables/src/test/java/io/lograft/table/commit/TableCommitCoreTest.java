@@ -76,7 +76,10 @@ class TableCommitCoreTest {
                         + "'otherTables':true,'truncation':[1,9]}}")
                 .replace('\'', '"');
         IcebergCommittedOffsets position = STORED.with(new UpsertTableState(
-                5, new UpsertSource("(id number)", "Key", "shop.orders", true), Optional.of(new ChangeOrder(1, 9))));
+                5,
+                new UpsertSource("(id number)", "Key", "shop.orders", true),
+                Optional.of(new ChangeOrder(1, 9)),
+                Optional.empty()));
 
         assertThat(position.encoded()).isEqualTo(text);
         assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(position);
