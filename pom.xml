@@ -104,7 +104,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- The JUnit tags of the tests that take an hour or need a prepared machine. "bin/test PART" prepares it, and runs them. -->
-    <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql,locales,azurite,keycloak,opentelemetry</tests.demanding>
+    <tests.demanding>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers,pyiceberg,spark,postgresql,mariadb,locales,azurite,keycloak,opentelemetry</tests.demanding>
     <!-- The quick run. Surefire runs the unit tests, and Failsafe those in it-tests that have one of these tags. -->
     <process.tags>quick</process.tags>
     <excludedGroups>slow,long,lint,${tests.demanding}</excludedGroups>

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154  # bin/test sets size, and defines wants and wants_all_of
 
 # The JUnit tags of the tests with large outside programs. The gate neither installs nor runs them.
-readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,serializers,opentelemetry,keycloak
+readonly outside_programs=seaweedfs,azurite,pyiceberg,spark,postgresql,mariadb,serializers,opentelemetry,keycloak
 
 # Installs what the wanted parts need, as far as this machine allows.
 prepare_machine() {
@@ -18,6 +18,7 @@ prepare_machine() {
     install_from_maven spark
     install_from_maven debezium
     install_postgresql
+    install_mariadb
   fi
   if wants_all_of kafka; then
     # Confluent's serializers for Python, and protoc. Debian's are too old.
@@ -167,6 +168,17 @@ install_postgresql() {
 
 has_postgresql() { compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null && examples/python-with psycopg > /dev/null; }
 
+# Debian's MariaDB. These packages have only the programs, and start no server.
+install_mariadb() {
+  if ! has_mariadb && [[ $(id -u) == 0 ]] && type -P apt-get > /dev/null; then
+    echo "Installing MariaDB …"
+    apt-get update -q > /dev/null
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends mariadb-server-core mariadb-client-core > /dev/null
+  fi
+}
+
+has_mariadb() { [[ -x /usr/sbin/mariadbd ]] && type -P mariadb mariadb-install-db > /dev/null; }
+
 has_serializers() { [[ -x target/serializers/bin/python && -x target/serializers/bin/protoc ]]; }
 
 has_opentelemetry() { [[ -x target/opentelemetry/bin/python ]] || examples/python-with grpc opentelemetry.sdk > /dev/null; }
@@ -220,6 +232,7 @@ tags_to_leave_out() {
   type -P weed > /dev/null || leave_out seaweedfs 'the tests against SeaweedFS. They need its program weed, or micromamba.'
   has_pyiceberg || leave_out pyiceberg 'the tests in which pyiceberg reads tables. They need micromamba.'
   has_postgresql || leave_out postgresql "the tests with PostgreSQL. They need Debian's packages postgresql and python3-psycopg."
+  has_mariadb || leave_out mariadb "the tests with MariaDB. They need Debian's packages mariadb-server-core and mariadb-client-core."
   has_serializers || leave_out serializers 'the tests of the schema registry with unchanged serializers. They need micromamba.'
   has_opentelemetry || leave_out opentelemetry "the tests of the Python package's traces. They need opentelemetry-sdk, or micromamba."
   echo "$tags"

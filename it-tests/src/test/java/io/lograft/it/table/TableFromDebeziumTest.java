@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
-import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,14 +55,14 @@ class TableFromDebeziumTest {
     void theTableEqualsItsSource() throws Exception {
         lake = Files.createDirectory(directory.resolve("lake"));
         spark.start(lake, directory.resolve("spark"));
-        source.startDatabase();
+        source.startPostgresql();
         source.sql("""
                 CREATE TABLE customers (id int PRIMARY KEY, name text DEFAULT 'nobody', born date, opens time,
                   made timestamp(3), paid timestamptz, price numeric(10, 2), total numeric, letter text, photo bytea);
-                """ + insert(1, 30));
+                """ + DebeziumSource.printed("REPLICA IDENTITY") + insert(1, 30));
         brokers.start(directory.resolve("broker"), "offsets.topic.num.partitions=1");
         operator.runs("topic create " + TOPIC + " -p 3");
-        source.startConnect(brokers.kafkaBootstrap(), blockOfGuide("properties"));
+        source.startConnect(brokers.kafkaBootstrap());
         Process first = startWorker();
         awaitRows(30);
         source.sql("""
@@ -85,6 +84,8 @@ class TableFromDebeziumTest {
                 DELETE FROM customers WHERE id % 5 = 0;
                 """ + insert(1, 1));
         startWorker();
+        operator.sees("table status", "differs .*\\n.* may differ from the source .*\\(level\\)");
+        source.takeSnapshot();
         requireEqualRows();
         assertThat(spark.run("DESCRIBE " + TABLE))
                 .map(row -> row.split("\\|", -1)[1])
@@ -103,7 +104,7 @@ class TableFromDebeziumTest {
 
         source.sql("BEGIN;" + insert(31, 35) + "TRUNCATE customers;" + insert(34, 40) + "COMMIT");
         requireEqualRows();
-        assertThat(spark.run(blockOfGuide("sql"))).hasSize(7);
+        assertThat(spark.run(DebeziumSource.printed("FROM lake."))).hasSize(7);
     }
 
     private Process startWorker() throws IOException {
@@ -139,13 +140,5 @@ class TableFromDebeziumTest {
                 WAIT,
                 "the table has " + count + " rows",
                 () -> operator.tries("table status").out().matches("(?s).*running +" + count + " .*"));
-    }
-
-    /** Returns the first block in this language from the guide. */
-    private static String blockOfGuide(String language) throws IOException {
-        String page = Files.readString(Shell.ROOT.resolve("docs/tables/upserts.md"));
-        String opening = "```" + language + "\n";
-        int from = page.indexOf(opening) + opening.length();
-        return page.substring(from, page.indexOf("```", from));
     }
 }
