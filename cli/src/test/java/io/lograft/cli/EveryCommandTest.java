@@ -103,6 +103,11 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "metadata save DIR/größe", "größe, 5 bytes\n"),
                 new Row(Cluster.TOPICS, "metadata restore --help", "Usage: lograft metadata restore"),
                 new Row(Cluster.TOPICS, "metadata recover --help", "Usage: lograft metadata recover"),
+                new Row(
+                        Cluster.TOPICS,
+                        "cluster restore-files DIR --earlier-restores 0",
+                        "not a broker's log directory",
+                        1),
                 new Row(Cluster.TOPICS, "metadata resume", "0 leaders were elected\n"),
                 new Row(Cluster.TOPICS, "metadata resume-deletions", "deletions were not paused\n"),
                 new Row(Cluster.TOPICS, "cluster events", "1970-01-01T00:00:00Z  group ö\\n\n"),

@@ -55,6 +55,26 @@ public record OffsetGaps(List<Long> bounds) {
         return new OffsetGaps(next.subList(2 * droppedCount, next.size()));
     }
 
+    /**
+     * Returns these gaps and one more, for a log that has passed them all. Unlike {@link #after}, it never extends the
+     * last one, so {@link #withoutLast} takes it back.
+     */
+    public OffsetGaps followedBy(long lostFrom, int jumpCount, int keptCount) {
+        long start = Math.max(lostFrom, floor());
+        List<Long> next = new ArrayList<>(after(start + 1, 0, jumpCount, keptCount).bounds);
+        next.set(next.size() - 2, start);
+        return new OffsetGaps(next);
+    }
+
+    public OffsetGaps withoutLast() {
+        return new OffsetGaps(bounds.subList(0, Math.max(0, bounds.size() - 2)));
+    }
+
+    /** Returns the first offset of the last gap, or 0 if there is none. */
+    public long lastStart() {
+        return bounds.isEmpty() ? 0 : bounds.get(bounds.size() - 2);
+    }
+
     /** Counts the offsets from {@code fromOffset} to below {@code endOffset}, excluding gaps. Never negative. */
     public long countBetween(long fromOffset, long endOffset) {
         long count = Math.max(0, endOffset - fromOffset);

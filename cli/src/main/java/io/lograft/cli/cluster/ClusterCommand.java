@@ -12,6 +12,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
+import io.lograft.cli.broker.RestoreFilesCommand;
 import io.lograft.cli.diagnostics.TopCommand;
 import io.lograft.cli.probe.ProbeOptions;
 import io.lograft.cli.probe.ProbeReport;
@@ -45,7 +46,8 @@ import picocli.CommandLine.Mixin;
             BalanceCommand.class,
             RebalanceCommand.class,
             RestoreCommands.BackUpCluster.class,
-            RestoreCommands.RestoreCluster.class
+            RestoreCommands.RestoreCluster.class,
+            RestoreFilesCommand.class
         })
 public final class ClusterCommand extends ParentOnlyCommand {
 

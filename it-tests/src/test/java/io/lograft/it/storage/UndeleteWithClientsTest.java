@@ -73,10 +73,7 @@ class UndeleteWithClientsTest {
     @Test
     void kafkasClientsWaitForTheRestoreAndContinueInOrder() throws Exception {
         operator.runs("topic create orders" + TIERED);
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                        Map.of("bootstrap.servers", brokers.kafkaBootstrap()),
-                        new StringSerializer(),
-                        new StringSerializer());
+        try (KafkaProducer<String, String> producer = producer();
                 Members members = new Members(brokers)) {
             List<String> all = new ArrayList<>(write(producer, "orders", "read", 10));
             members.awaitAll(all);
@@ -94,9 +91,11 @@ class UndeleteWithClientsTest {
 
             members.awaitAll(all);
             assertThat(read("orders")).isEqualTo(all);
+        }
 
-            operator.runs("topic delete orders");
-            operator.runs("topic purge orders");
+        operator.runs("topic delete orders");
+        operator.runs("topic purge orders");
+        try (KafkaProducer<String, String> producer = producer()) {
             List<String> fresh = write(producer, "orders", "fresh", 1);
             assertThat(read("orders")).isEqualTo(fresh);
         }
@@ -160,6 +159,11 @@ class UndeleteWithClientsTest {
             http.post("/topics/jobs/records", "last").assertIs(200);
             assertThat(read("jobs")).containsExactly("old", "committed", "last");
         }
+    }
+
+    private KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", brokers.kafkaBootstrap()), new StringSerializer(), new StringSerializer());
     }
 
     private List<String> read(String topic) {

@@ -61,6 +61,8 @@ public final class MetadataRecordCodec {
             case MetadataRecord.RemoteLogRecord log -> stored.setRemoteLog(RemoteLogMetadataCodec.toProto(log));
             case MetadataRecord.DeletedTopicRecord deleted ->
                 stored.setDeletedTopic(RemoteLogMetadataCodec.toProto(deleted));
+            case MetadataRecord.CopyRestoreRecord restore ->
+                stored.setCopyRestore(RestoreCommandCodec.toProto(restore));
             case MetadataRecord.OriginRecord origin -> stored.setOrigin(RestoreCommandCodec.toProto(origin));
             case MetadataRecord.RemoveDeletedTopicRecord removed ->
                 stored.getRemoveDeletedTopicBuilder()
@@ -109,6 +111,7 @@ public final class MetadataRecordCodec {
                         stored.getRemoveTopic().getPartitionCount());
             case REMOTE_LOG -> RemoteLogMetadataCodec.fromProto(stored.getRemoteLog());
             case DELETED_TOPIC -> RemoteLogMetadataCodec.fromProto(stored.getDeletedTopic());
+            case COPY_RESTORE -> RestoreCommandCodec.fromProto(stored.getCopyRestore());
             case ORIGIN -> RestoreCommandCodec.fromProto(stored.getOrigin());
             case REMOVE_DELETED_TOPIC ->
                 new MetadataRecord.RemoveDeletedTopicRecord(

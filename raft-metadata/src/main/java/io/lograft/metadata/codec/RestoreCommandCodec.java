@@ -1,6 +1,7 @@
 package io.lograft.metadata.codec;
 
 import com.google.protobuf.Message;
+import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.model.BrokerId;
@@ -9,7 +10,7 @@ import io.lograft.proto.v1.StoredRecord;
 
 /**
  * Converts the metadata commands that restore a topic or a cluster to and from protobuf. Also converts the metadata
- * record that says where a cluster was restored from. Stateless and thread-safe.
+ * records that say how a cluster was restored. Stateless and thread-safe.
  */
 final class RestoreCommandCodec {
     private RestoreCommandCodec() {}
@@ -45,6 +46,16 @@ final class RestoreCommandCodec {
                         .addAllLogs(found.logs().stream()
                                 .map(MetadataCommandCodec::lostReplica)
                                 .toList());
+            case RestoreStep.SkipLost skip ->
+                stored.getSkipLostBuilder()
+                        .setNumber(skip.number())
+                        .setIdentity(skip.identity())
+                        .setTimeMs(skip.timeMs())
+                        .addAllLogs(skip.logs().stream()
+                                .map(MetadataCommandCodec::lostReplica)
+                                .toList());
+            case RestoreStep.SetSchemaIdFloor ids ->
+                stored.getSetSchemaIdFloorBuilder().setFloor(ids.floor());
             case RestoreStep.Finish finish -> stored.setFinish(toProto(finish.origin()));
         }
         return stored.build();
@@ -92,6 +103,16 @@ final class RestoreCommandCodec {
                         stored.getAdoptReplicas().getLogsList().stream()
                                 .map(log -> MetadataCommandCodec.lostReplica(requireKnown(log)))
                                 .toList());
+            case SKIP_LOST ->
+                new RestoreStep.SkipLost(
+                        stored.getSkipLost().getNumber(),
+                        stored.getSkipLost().getIdentity(),
+                        stored.getSkipLost().getTimeMs(),
+                        stored.getSkipLost().getLogsList().stream()
+                                .map(log -> MetadataCommandCodec.lostReplica(requireKnown(log)))
+                                .toList());
+            case SET_SCHEMA_ID_FLOOR ->
+                new RestoreStep.SetSchemaIdFloor(stored.getSetSchemaIdFloor().getFloor());
             case FINISH -> new RestoreStep.Finish(fromProto(stored.getFinish()));
             case STEP_NOT_SET -> throw new IllegalArgumentException("no step is named");
         };
@@ -100,6 +121,27 @@ final class RestoreCommandCodec {
     static OriginRecord fromProto(StoredRecord.Origin stored) {
         return new OriginRecord(
                 stored.getSource(), stored.getIsComplete(), stored.getTakenOverList(), stored.getTakenOverMs());
+    }
+
+    static StoredRecord.CopyRestore toProto(CopyRestoreRecord restore) {
+        return StoredRecord.CopyRestore.newBuilder()
+                .setNumber(restore.number())
+                .setIdentity(restore.identity())
+                .setLeaderEpoch(restore.leaderEpoch())
+                .setJumpCount(restore.jumpCount())
+                .setDueSchemaJumpCount(restore.dueSchemaJumpCount())
+                .setSchemaIdFloor(restore.schemaIdFloor())
+                .build();
+    }
+
+    static CopyRestoreRecord fromProto(StoredRecord.CopyRestore stored) {
+        return new CopyRestoreRecord(
+                stored.getNumber(),
+                stored.getIdentity(),
+                stored.getLeaderEpoch(),
+                stored.getJumpCount(),
+                stored.getDueSchemaJumpCount(),
+                stored.getSchemaIdFloor());
     }
 
     private static <M extends Message> M requireKnown(M part) {

@@ -125,7 +125,9 @@ public enum Feature {
     /** Below this version, only the broker that is asked checks the name, in the metadata that it has. */
     AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
-    EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore");
+    EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore"),
+    /** A broker whose files are marked as a copy raises the metadata version itself. */
+    COPY_RESTORES(11, "`cluster restore-files`");
 
     private final int version;
     private final String description;

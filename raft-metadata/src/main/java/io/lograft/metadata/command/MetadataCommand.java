@@ -453,6 +453,9 @@ public sealed interface MetadataCommand {
     record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
         @Override
         public int neededVersion() {
+            if (step instanceof RestoreStep.SkipLost || step instanceof RestoreStep.SetSchemaIdFloor) {
+                return Feature.COPY_RESTORES.version();
+            }
             List<MetadataRecord.DeletedTopicRecord> topics = switch (step) {
                 case RestoreStep.Create create -> List.of(create.topic());
                 case RestoreStep.Adopt adopt -> adopt.deletedTopics();

@@ -580,6 +580,32 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /**
+     * The last time that this cluster went back to a copy of its files.
+     *
+     * @param number counts these restores, including those that the copy does not know of
+     * @param identity tells this cluster's leases in remote storage from those of the cluster that was copied
+     * @param leaderEpoch the epoch at which each partition continues
+     * @param jumpCount how far offsets jump: 1, plus one for each restore that the copy does not know of
+     * @param dueSchemaJumpCount how far schema ids still have to jump; 0 once {@code schemaIdFloor} is set for that
+     * @param schemaIdFloor new schemas get ids above this value
+     */
+    record CopyRestoreRecord(
+            int number, long identity, int leaderEpoch, int jumpCount, int dueSchemaJumpCount, int schemaIdFloor)
+            implements MetadataRecord {
+        /** The value for a cluster that has never gone back. It is not stored. */
+        public static final CopyRestoreRecord NONE = new CopyRestoreRecord(0, 0, 0, 0, 0, 0);
+
+        public CopyRestoreRecord withSchemaIdFloor(int floor) {
+            return new CopyRestoreRecord(number, identity, leaderEpoch, jumpCount, 0, floor);
+        }
+
+        @Override
+        public String key() {
+            return "remote/copy-restore";
+        }
+    }
+
     private static String deletedTopicKey(TopicId id) {
         return "remote/deleted/" + id;
     }

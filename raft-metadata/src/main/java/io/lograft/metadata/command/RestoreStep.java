@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * One idempotent metadata change in the restore of a topic or a cluster. {@link Undelete} and {@link AdoptReplicas} are
- * each a complete operation. Restoring a cluster from remote storage takes the steps {@link Begin}, {@link Adopt},
- * {@link Create} and {@link Finish}, in that order.
+ * each a complete operation. {@link SkipLost} and {@link SetSchemaIdFloor} follow a restore of copied files. Restoring
+ * a cluster from remote storage takes the steps {@link Begin}, {@link Adopt}, {@link Create} and {@link Finish}, in that order.
  */
 public sealed interface RestoreStep {
     /**
@@ -61,4 +61,17 @@ public sealed interface RestoreStep {
             logs = List.copyOf(logs);
         }
     }
+
+    /**
+     * Makes these partitions skip the offsets and epochs that were used after the brokers' files were copied. The first
+     * step with a new number begins the restore, with its identity and time.
+     */
+    record SkipLost(int number, long identity, long timeMs, List<LostReplica> logs) implements RestoreStep {
+        public SkipLost {
+            logs = List.copyOf(logs);
+        }
+    }
+
+    /** Decides where schema ids continue after a restore of copied files, unless another broker has. */
+    record SetSchemaIdFloor(int floor) implements RestoreStep {}
 }

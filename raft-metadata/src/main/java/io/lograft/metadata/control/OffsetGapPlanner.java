@@ -70,7 +70,7 @@ public final class OffsetGapPlanner {
         return records;
     }
 
-    private static int keptCount(ClusterImage image, int partitionCount) {
+    static int keptCount(ClusterImage image, int partitionCount) {
         return image.supports(Feature.OLDER_OFFSET_GAPS) ? TOPIC_GAPS_MAX / partitionCount : 0;
     }
 }

@@ -45,6 +45,8 @@ public final class RestoreMetadataCommandHandler {
                         ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed(), 0)
                         : noRestoreInProgress();
             case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found);
+            case RestoreStep.SkipLost skip -> CopyRestoreHandler.skipLost(image, skip);
+            case RestoreStep.SetSchemaIdFloor ids -> CopyRestoreHandler.setSchemaIdFloor(image, ids.floor());
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
     }

@@ -108,6 +108,7 @@ public final class ClusterImage {
                 case ProducerIdsRecord changed -> producerIds = changed;
                 case MetadataRecord.RemoteLogRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.DeletedTopicRecord changed -> stored = stored.with(changed);
+                case MetadataRecord.CopyRestoreRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.OriginRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.RemoveDeletedTopicRecord removed -> stored = stored.without(removed);
                 case MetadataRecord.BrokerRecord changed -> batch.put(changed);

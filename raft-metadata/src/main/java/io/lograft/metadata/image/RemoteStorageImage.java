@@ -1,6 +1,7 @@
 package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -18,24 +19,27 @@ import org.pcollections.TreePMap;
 
 /**
  * The part of the cluster metadata about remote storage. It records where each partition's manifest (its list of remote
- * objects) is, which deleted topics still have objects, and which cluster this one was restored from, if any.
+ * objects) is, which deleted topics still have objects, and how this cluster was restored, if it was.
  * Immutable; any thread may read it.
  */
 public final class RemoteStorageImage {
     static final RemoteStorageImage EMPTY =
-            new RemoteStorageImage(TreePMap.empty(), TreePMap.empty(), Optional.empty());
+            new RemoteStorageImage(TreePMap.empty(), TreePMap.empty(), Optional.empty(), CopyRestoreRecord.NONE);
 
     private final TreePMap<PartitionId, RemoteLogRecord> logs;
     private final TreePMap<TopicId, DeletedTopicRecord> deletedTopics;
     private final Optional<OriginRecord> origin;
+    private final CopyRestoreRecord copyRestore;
 
     private RemoteStorageImage(
             TreePMap<PartitionId, RemoteLogRecord> logs,
             TreePMap<TopicId, DeletedTopicRecord> deletedTopics,
-            Optional<OriginRecord> origin) {
+            Optional<OriginRecord> origin,
+            CopyRestoreRecord copyRestore) {
         this.logs = logs;
         this.deletedTopics = deletedTopics;
         this.origin = origin;
+        this.copyRestore = copyRestore;
     }
 
     /** The partition's pointer; of generation 0 if it has never committed an upload. */
@@ -97,16 +101,24 @@ public final class RemoteStorageImage {
                 .toList();
     }
 
+    public CopyRestoreRecord copyRestore() {
+        return copyRestore;
+    }
+
+    RemoteStorageImage with(CopyRestoreRecord record) {
+        return new RemoteStorageImage(logs, deletedTopics, origin, record);
+    }
+
     RemoteStorageImage with(OriginRecord record) {
-        return new RemoteStorageImage(logs, deletedTopics, Optional.of(record));
+        return new RemoteStorageImage(logs, deletedTopics, Optional.of(record), copyRestore);
     }
 
     RemoteStorageImage with(RemoteLogRecord record) {
-        return new RemoteStorageImage(logs.plus(record.id(), record), deletedTopics, origin);
+        return new RemoteStorageImage(logs.plus(record.id(), record), deletedTopics, origin, copyRestore);
     }
 
     RemoteStorageImage with(DeletedTopicRecord record) {
-        return new RemoteStorageImage(logs, deletedTopics.plus(record.topic().id(), record), origin);
+        return new RemoteStorageImage(logs, deletedTopics.plus(record.topic().id(), record), origin, copyRestore);
     }
 
     RemoteStorageImage without(RemoveDeletedTopicRecord record) {
@@ -114,12 +126,16 @@ public final class RemoteStorageImage {
         for (int partition = 0; partition < record.partitionCount(); partition++) {
             kept = kept.minus(new PartitionId(record.id(), partition));
         }
-        return new RemoteStorageImage(kept, deletedTopics.minus(record.id()), origin);
+        return new RemoteStorageImage(kept, deletedTopics.minus(record.id()), origin, copyRestore);
     }
 
     /** Returns the records of this image, in key order. */
     List<MetadataRecord> toRecords() {
-        List<MetadataRecord> records = new ArrayList<>(deletedTopics.values());
+        List<MetadataRecord> records = new ArrayList<>();
+        if (copyRestore.number() > 0) {
+            records.add(copyRestore);
+        }
+        records.addAll(deletedTopics.values());
         records.addAll(logs.values());
         origin.ifPresent(records::add);
         return records;
@@ -130,11 +146,12 @@ public final class RemoteStorageImage {
         return other instanceof RemoteStorageImage that
                 && logs.equals(that.logs)
                 && deletedTopics.equals(that.deletedTopics)
-                && origin.equals(that.origin);
+                && origin.equals(that.origin)
+                && copyRestore.equals(that.copyRestore);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(logs, deletedTopics, origin);
+        return Objects.hash(logs, deletedTopics, origin, copyRestore);
     }
 }

@@ -107,6 +107,7 @@ final class SchemaRegistryWiring {
                         topic,
                         session::image,
                         () -> session.barrier().thenAccept(index -> {}),
+                        session::submit,
                         parts.peers()::channelTo),
                 Clock.SYSTEM,
                 security.authorizer().requests().unserved());

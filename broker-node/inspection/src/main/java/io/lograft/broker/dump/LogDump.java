@@ -129,6 +129,7 @@ public final class LogDump {
                                 "metadata-copy.former",
                                 "metadata-copy.refused",
                                 "repaired-logs",
+                                "restored-copy",
                                 WriteBufferPool.MARKER,
                                 "scrub-checkpoint")
                         .contains(name)

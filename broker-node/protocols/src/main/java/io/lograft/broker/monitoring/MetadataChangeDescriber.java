@@ -75,6 +75,11 @@ final class MetadataChangeDescriber {
             case MetadataRecord.ProducerIdsRecord ids -> {}
             case MetadataRecord.RemoteLogRecord log -> {}
             case MetadataRecord.DeletedTopicRecord deleted -> {}
+            case MetadataRecord.CopyRestoreRecord restore -> {
+                if (restore.number() != before.remote().copyRestore().number()) {
+                    add("cluster", "the cluster has gone back to a copy of its files");
+                }
+            }
             case MetadataRecord.OriginRecord origin -> {
                 if (!before.remote().origin().equals(now.remote().origin())) {
                     String state = origin.isComplete() ? " is complete" : " has begun";

@@ -91,6 +91,7 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
                 yield true;
             }
             case MetadataRecord.DeletedTopicRecord deleted -> true;
+            case MetadataRecord.CopyRestoreRecord restore -> true;
             case MetadataRecord.OriginRecord origin -> true;
             case MetadataRecord.RemoveDeletedTopicRecord removed -> true;
             case MetadataRecord.ClusterRecord cluster -> false;

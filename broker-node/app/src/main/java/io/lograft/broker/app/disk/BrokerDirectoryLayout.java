@@ -106,6 +106,11 @@ public final class BrokerDirectoryLayout {
                 .anyMatch(logs -> real(logs).equals(metadata));
     }
 
+    /** Returns true if a broker has used this directory for its logs. */
+    public static boolean isLogDirectory(Path directory) {
+        return DirectoryKind.of(directory) == DirectoryKind.LOGS;
+    }
+
     /** Returns the absolute path, without symbolic links if it exists. */
     public static Path real(Path path) {
         try {

@@ -10,6 +10,7 @@ import io.lograft.broker.host.LogDirectoryRegistry;
 import io.lograft.broker.host.LogDirectoryStatusReporter;
 import io.lograft.broker.host.MetadataCopyKeeper;
 import io.lograft.broker.host.RecoveredLogs;
+import io.lograft.broker.host.RestoredCopyReporter;
 import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.UnconfirmedLogWatch;
 import io.lograft.broker.host.life.ReplicaLifecycle;
@@ -160,6 +161,7 @@ final class BrokerStartup implements MetadataImageListener {
                 .compare()
                 .thenCompose(compared -> mayJoin)
                 .thenCompose(joining -> replicas.reclaim(result, logConfig))
+                .thenCompose(reclaimed -> new RestoredCopyReporter(session, loop, hosts).report(result))
                 .thenRun(() -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
     }
 

@@ -1,7 +1,10 @@
 package io.lograft.broker.remote.format;
 
+import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,7 +15,7 @@ import java.util.regex.Pattern;
  * information, so listing the bucket is enough.
  *
  * @param index the metadata log index that the writing broker had reached
- * @param incarnation identifies the writing broker's process
+ * @param incarnation identifies the writing broker's process, and the cluster's last restore of copied files
  * @param source the cluster that this one was restored from, or empty
  */
 public record BucketLeaseKey(
@@ -43,14 +46,25 @@ public record BucketLeaseKey(
                 + ".lease";
     }
 
+    /** Returns the {@code incarnation} for a lease that this broker writes. */
+    public static String incarnationOf(BrokerImage broker, ClusterImage image) {
+        return broker.incarnation() + identityOf(image);
+    }
+
+    private static String identityOf(ClusterImage image) {
+        CopyRestoreRecord restore = image.remote().copyRestore();
+        return restore.number() == 0 ? "" : "_" + HexFormat.of().toHexDigits(restore.identity());
+    }
+
     /**
-     * Returns whether another copy of this cluster wrote the lease. That is so if, according to {@code image}, a
-     * different process had the writer's broker id at the lease's metadata index.
+     * Returns whether another copy of this cluster wrote the lease. That is so if it has another identity, or if, according
+     * to {@code image}, a different process had the writer's broker id at the lease's metadata index.
      */
     public boolean isFromClusterCopy(ClusterImage image) {
-        return image.broker(broker)
-                .map(known -> index >= known.epoch()
-                        && !known.incarnation().toString().equals(incarnation))
-                .orElse(index > image.index());
+        return !incarnation.replaceFirst("^[^_]*", "").equals(identityOf(image))
+                || image.broker(broker)
+                        .map(known -> index >= known.epoch()
+                                && !incarnationOf(known, image).equals(incarnation))
+                        .orElse(index > image.index());
     }
 }

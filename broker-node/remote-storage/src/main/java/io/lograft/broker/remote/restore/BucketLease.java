@@ -68,12 +68,12 @@ public final class BucketLease {
     /** The leases in this process's first listing after a broker's registration. */
     private record FirstListing(BrokerImage registered, List<BucketLeaseKey> leases) {
         /**
-         * Detects a running original by its renewals. If its metadata does not change, it otherwise looks like its
-         * copy's predecessor.
+         * Detects a running original by its renewals, if its copy was started without {@code cluster restore-files}. An
+         * original whose metadata does not change otherwise looks like the copy's predecessor.
          */
         boolean showsRenewalByReplaced(BucketLeaseKey lease) {
             return lease.index() < registered.epoch()
-                    && !lease.incarnation().equals(registered.incarnation().toString())
+                    && !lease.incarnation().startsWith(registered.incarnation().toString())
                     && !leases.contains(lease);
         }
 
@@ -111,7 +111,7 @@ public final class BucketLease {
                 clock().wallMs() + INTERVALS * intervalMs,
                 own.id(),
                 image.index(),
-                own.incarnation().toString(),
+                BucketLeaseKey.incarnationOf(own, image),
                 image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
 
         try {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,26 @@ final class BucketLeaseTest {
         original.pass(70_000);
 
         assertRefused(copy.delete(objects), "another cluster with this id");
+    }
+
+    @Test
+    void aRestoredCopyOfAQuietOriginalChangesNothingFromItsStart() {
+        isRunning = false;
+        interval = Duration.ofMinutes(1);
+        ClusterImage quiet = original.image();
+        AtomicReference<ClusterImage> running = new AtomicReference<>(quiet);
+        start(running::get);
+        original.pass(5_000);
+
+        AsyncObjectStore copy = restartWith(
+                quiet.apply(quiet.index() + 1, List.of(new MetadataRecord.CopyRestoreRecord(1, 42, 9, 1, 1, 0))));
+
+        assertRefused(copy.delete(objects), "another cluster with this id");
+        assertRefused(copy.put("cluster/a", BYTE), "another cluster with this id");
+
+        running.set(ClusterImage.empty());
+        original.pass(12 * 60_000);
+        assertThat(settled(copy.delete(objects))).isCompleted();
     }
 
     @Test

@@ -26,6 +26,10 @@ public record SchemaIdJump(int floor) {
         return after(rest, 2 + Math.clamp(lostCount / STEP, 0, STEP));
     }
 
+    public boolean isMadeIn(SchemaRegistryImage image) {
+        return image.highestId(SchemaRegistryImage.ALL_CONTEXTS) >= floor;
+    }
+
     /** Decides the jump. Idempotent. */
     public SchemaRegistryWriteResult<SchemaTransfer.Outcome> decide(SchemaRegistryImage image) {
         SchemaRegistryRecord skipped =

@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -20,6 +21,14 @@ public interface SchemaLog {
 
     /** Appends one batch if the log ends at its offset, and ends the turn. After a failure it may be in the log. */
     void append(AppendSchemaLogRequest request);
+
+    /**
+     * Returns the id above which new schemas must be, because the log is a copy that has lost its end. It is 0 if the cluster
+     * has never gone back to a copy.
+     *
+     * @param registry all that the log has
+     */
+    int idFloor(SchemaRegistryImage registry);
 
     /** Waits before the next attempt. */
     void backOff(int failureCount);

@@ -3,9 +3,15 @@ package io.lograft.broker.schema.store;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Backoff;
@@ -37,6 +43,7 @@ public record SchemaLogGrpcClient(
         CoordinatorTopic topic,
         Supplier<ClusterImage> image,
         FreshMetadataBarrier barrier,
+        MetadataCommandSubmitter controller,
         Function<BrokerId, Optional<? extends Channel>> channels)
         implements SchemaLog {
     /** Longer than the leader waits for a commit. */
@@ -77,6 +84,24 @@ public record SchemaLogGrpcClient(
     @Override
     public void append(AppendSchemaLogRequest request) {
         var unused = atLeader(leader -> leader.appendSchemaLog(request));
+    }
+
+    /** The metadata decide on the floor once, so the ids jump once, however many brokers write and whenever they fail. */
+    @Override
+    public int idFloor(SchemaRegistryImage registry) {
+        int jumpCount = image.get().remote().copyRestore().dueSchemaJumpCount();
+        if (jumpCount > 0) {
+            RestoreStep step = new RestoreStep.SetSchemaIdFloor(
+                    SchemaIdJump.after(registry, jumpCount).floor());
+            MetadataCommandReply reply = controller
+                    .submit(new MetadataCommand.RestoreFromStorage(step))
+                    .join();
+            if (!reply.isOk()) {
+                throw SchemaRegistryErrorCode.STORE.because(
+                        "the ids of lost schemas are not skipped yet: " + reply.message());
+            }
+        }
+        return image.get().remote().copyRestore().schemaIdFloor();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.lograft.broker.schema.store;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.LostSchemaRecovery;
 import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -175,17 +176,22 @@ public final class SchemaRegistryStore {
         }
     }
 
-    /** Puts lost schemas back first, so that no change gives their ids again. */
+    /** Puts lost schemas back and skips lost ids first, so that no change gives their ids again. */
     private Copy beginTurn(long untilMs) {
         while (true) {
             log.awaitTurn();
             Copy now = catchUp(untilMs);
-            if (!now.hasLoss()) {
+            if (now.hasLoss()) {
+                List<SchemaRegistryRecord> batch = now.lost().nextBatch(now.image());
+                append(now, batch);
+                LOG.warn("the schema registry's log had lost records, and this broker has put back {}", batch.size());
+                continue;
+            }
+            SchemaIdJump jump = new SchemaIdJump(log.idFloor(now.image()));
+            if (jump.isMadeIn(now.image())) {
                 return now;
             }
-            List<SchemaRegistryRecord> batch = now.lost().nextBatch(now.image());
-            append(now, batch);
-            LOG.warn("the schema registry's log had lost records, and this broker has put back {}", batch.size());
+            append(now, jump.decide(now.image()).records());
         }
     }
 

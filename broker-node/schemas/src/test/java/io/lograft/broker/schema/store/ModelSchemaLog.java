@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
@@ -68,6 +69,11 @@ public class ModelSchemaLog implements SchemaLog, Clock {
     public void compact() {
         Set<String> newer = new HashSet<>();
         entries.descendingMap().values().removeIf(entry -> !newer.add(entry.getKey()));
+    }
+
+    @Override
+    public int idFloor(SchemaRegistryImage registry) {
+        return 0;
     }
 
     @Override

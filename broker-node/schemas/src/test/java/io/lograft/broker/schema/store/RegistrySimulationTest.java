@@ -141,6 +141,11 @@ class RegistrySimulationTest {
 
     private final class FaultyWay implements SchemaLog {
         @Override
+        public int idFloor(SchemaRegistryImage registry) {
+            return log.idFloor(registry);
+        }
+
+        @Override
         public ReadSchemaLogResponse read(ReadSchemaLogRequest request) {
             interfere();
             return log.read(request);
