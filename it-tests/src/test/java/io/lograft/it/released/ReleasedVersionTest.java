@@ -1,5 +1,6 @@
 package io.lograft.it.released;
 
+import io.lograft.model.OffsetGaps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
@@ -104,6 +105,23 @@ class ReleasedVersionTest {
         assertThat(metrics).as("metrics and their labels").containsAll(release.lines("metrics.txt"));
         if (release.hasBucket()) {
             redriveDeadLetters();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesToOpen")
+    @Tag("long")
+    void aCopyOfReleasedFilesIsRestoredWithAGap(Release release) throws IOException {
+        String[] settings = unpack(release);
+        Operator operator = new Operator(broker);
+        assertThat(operator.runs("cluster restore-files --earlier-restores 0 " + ClusterProcesses.logDirectory(directory, 1)))
+                .contains("raises the metadata version");
+
+        broker.start(directory, settings);
+
+        operator.sees("topic describe", " " + 2 * OffsetGaps.STEP + " +" + 2 * OffsetGaps.STEP + " ");
+        if (release.hasBucket()) {
+            operator.runs("storage verify");
         }
     }
 

@@ -103,6 +103,8 @@ public final class MetadataCommandCodec {
             case MetadataCommand.ConfirmTail confirm -> stored.setConfirmTail(RemoteLogMetadataCodec.toProto(confirm));
             case MetadataCommand.AdvanceDeletedTopic advance ->
                 stored.setAdvanceDeletedTopic(RemoteLogMetadataCodec.toProto(advance));
+            case MetadataCommand.NameStoreMarker name ->
+                stored.setNameStoreMarker(RemoteLogMetadataCodec.toProto(name.marker()));
             case MetadataCommand.RestoreFromStorage restore ->
                 stored.setRestoreFromStorage(RestoreCommandCodec.toProto(restore.step()));
             case MetadataCommand.AlterIsr alter ->
@@ -199,6 +201,8 @@ public final class MetadataCommandCodec {
             case COMMIT_REMOTE_LOG -> RemoteLogMetadataCodec.fromProto(stored.getCommitRemoteLog());
             case CONFIRM_TAIL -> RemoteLogMetadataCodec.fromProto(stored.getConfirmTail());
             case ADVANCE_DELETED_TOPIC -> RemoteLogMetadataCodec.fromProto(stored.getAdvanceDeletedTopic());
+            case NAME_STORE_MARKER ->
+                new MetadataCommand.NameStoreMarker(RemoteLogMetadataCodec.fromProto(stored.getNameStoreMarker()));
             case RESTORE_FROM_STORAGE ->
                 new MetadataCommand.RestoreFromStorage(RestoreCommandCodec.fromProto(stored.getRestoreFromStorage()));
             case ALTER_ISR ->

@@ -63,6 +63,8 @@ public final class MetadataRecordCodec {
                 stored.setDeletedTopic(RemoteLogMetadataCodec.toProto(deleted));
             case MetadataRecord.CopyRestoreRecord restore ->
                 stored.setCopyRestore(RestoreCommandCodec.toProto(restore));
+            case MetadataRecord.StoreMarkerRecord marker ->
+                stored.setStoreMarker(RemoteLogMetadataCodec.toProto(marker));
             case MetadataRecord.OriginRecord origin -> stored.setOrigin(RestoreCommandCodec.toProto(origin));
             case MetadataRecord.RemoveDeletedTopicRecord removed ->
                 stored.getRemoveDeletedTopicBuilder()
@@ -112,6 +114,7 @@ public final class MetadataRecordCodec {
             case REMOTE_LOG -> RemoteLogMetadataCodec.fromProto(stored.getRemoteLog());
             case DELETED_TOPIC -> RemoteLogMetadataCodec.fromProto(stored.getDeletedTopic());
             case COPY_RESTORE -> RestoreCommandCodec.fromProto(stored.getCopyRestore());
+            case STORE_MARKER -> RemoteLogMetadataCodec.fromProto(stored.getStoreMarker());
             case ORIGIN -> RestoreCommandCodec.fromProto(stored.getOrigin());
             case REMOVE_DELETED_TOPIC ->
                 new MetadataRecord.RemoveDeletedTopicRecord(

@@ -6,6 +6,7 @@ import io.lograft.metadata.command.MetadataCommand.CommitRemoteLog;
 import io.lograft.metadata.command.MetadataCommand.ConfirmTail;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataRecord.StoreMarkerRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
@@ -129,5 +130,16 @@ final class RemoteLogMetadataCodec {
                 stored.getNextEpoch(),
                 new BigInteger(1, stored.getUploadedTails().toByteArray()),
                 stored.getWasNameReused());
+    }
+
+    static StoredRecord.StoreMarker toProto(StoreMarkerRecord marker) {
+        return StoredRecord.StoreMarker.newBuilder()
+                .setObjectKey(marker.objectKey())
+                .setUrl(marker.url())
+                .build();
+    }
+
+    static StoreMarkerRecord fromProto(StoredRecord.StoreMarker stored) {
+        return new StoreMarkerRecord(stored.getObjectKey(), stored.getUrl());
     }
 }

@@ -126,6 +126,7 @@ public enum Feature {
     AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
     EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore"),
+    STORE_MARKER(11, "the marker that finds brokers which share no remote storage"),
     /** A broker whose files are marked as a copy raises the metadata version itself. */
     COPY_RESTORES(11, "`cluster restore-files`");
 

@@ -482,6 +482,14 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** Names an object that a broker has written as the marker of remote storage, unless another marker binds it. */
+    record NameStoreMarker(MetadataRecord.StoreMarkerRecord marker) implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return Feature.STORE_MARKER.version();
+        }
+    }
+
     /** Reserves a block of producer ids for one broker. */
     record AllocateProducerIds(BrokerRef broker, int count) implements MetadataCommand {}
 

@@ -606,6 +606,18 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /**
+     * The object by which a broker recognizes this cluster's remote storage.
+     *
+     * @param url the {@code remote.storage.url} of the broker that has written it
+     */
+    record StoreMarkerRecord(String objectKey, String url) implements MetadataRecord {
+        @Override
+        public String key() {
+            return "remote/marker";
+        }
+    }
+
     private static String deletedTopicKey(TopicId id) {
         return "remote/deleted/" + id;
     }

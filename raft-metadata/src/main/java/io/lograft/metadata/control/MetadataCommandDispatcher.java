@@ -75,6 +75,10 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.CommitRemoteLog commit -> RemoteLogMetadataCommandHandler.commit(image, commit);
             case MetadataCommand.ConfirmTail confirm -> DeletedTopicSealer.confirmTail(image, confirm);
             case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogMetadataCommandHandler.advance(image, advance);
+            case MetadataCommand.NameStoreMarker name ->
+                new MetadataCommandResult(
+                        image.storeMarkerFor(name.marker().url()).isPresent() ? List.of() : List.of(name.marker()),
+                        MetadataCommandReply.OK);
             case MetadataCommand.RestoreFromStorage restore ->
                 RestoreMetadataCommandHandler.decide(image, restore.step());
             case MetadataCommand.AlterIsr alter -> AlterIsrHandler.decide(image, alter);

@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.DeletionGate;
@@ -109,6 +110,7 @@ public final class ClusterImage {
                 case MetadataRecord.RemoteLogRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.DeletedTopicRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.CopyRestoreRecord changed -> stored = stored.with(changed);
+                case MetadataRecord.StoreMarkerRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.OriginRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.RemoveDeletedTopicRecord removed -> stored = stored.without(removed);
                 case MetadataRecord.BrokerRecord changed -> batch.put(changed);
@@ -250,6 +252,20 @@ public final class ClusterImage {
                 .orElseGet(() -> remote.isRestorable(id)
                         && (!isRestorableWithoutLoss(id)
                                 || remote.deletedTopics().get(id).topic().restoredEpoch() > leaderEpoch));
+    }
+
+    /**
+     * Returns the marker that a broker with this {@code remote.storage.url} has to find. Until a topic uses remote storage,
+     * a broker with another URL need not find it, so that an operator can still correct the URL.
+     */
+    public Optional<MetadataRecord.StoreMarkerRecord> storeMarkerFor(String url) {
+        return remote.marker()
+                .filter(marker -> marker.url().equals(url)
+                        || !remote.logs().isEmpty()
+                        || hostedTopics().stream()
+                                .anyMatch(topic -> RemoteStorageSettingTable.REMOTE_STORAGE
+                                        .ofTopic(topic.configs())
+                                        .orElse(false)));
     }
 
     /** Returns true if restoring this deleted topic would bring back every acknowledged record. */

@@ -6,6 +6,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.StoreMarkerRecord;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -23,22 +24,25 @@ import org.pcollections.TreePMap;
  * Immutable; any thread may read it.
  */
 public final class RemoteStorageImage {
-    static final RemoteStorageImage EMPTY =
-            new RemoteStorageImage(TreePMap.empty(), TreePMap.empty(), Optional.empty(), CopyRestoreRecord.NONE);
+    static final RemoteStorageImage EMPTY = new RemoteStorageImage(
+            TreePMap.empty(), TreePMap.empty(), Optional.empty(), CopyRestoreRecord.NONE, Optional.empty());
 
     private final TreePMap<PartitionId, RemoteLogRecord> logs;
     private final TreePMap<TopicId, DeletedTopicRecord> deletedTopics;
     private final Optional<OriginRecord> origin;
     private final CopyRestoreRecord copyRestore;
+    private final Optional<StoreMarkerRecord> marker;
 
     private RemoteStorageImage(
             TreePMap<PartitionId, RemoteLogRecord> logs,
             TreePMap<TopicId, DeletedTopicRecord> deletedTopics,
             Optional<OriginRecord> origin,
-            CopyRestoreRecord copyRestore) {
+            CopyRestoreRecord copyRestore,
+            Optional<StoreMarkerRecord> marker) {
         this.logs = logs;
         this.deletedTopics = deletedTopics;
         this.origin = origin;
+        this.marker = marker;
         this.copyRestore = copyRestore;
     }
 
@@ -101,24 +105,33 @@ public final class RemoteStorageImage {
                 .toList();
     }
 
+    public Optional<StoreMarkerRecord> marker() {
+        return marker;
+    }
+
     public CopyRestoreRecord copyRestore() {
         return copyRestore;
     }
 
     RemoteStorageImage with(CopyRestoreRecord record) {
-        return new RemoteStorageImage(logs, deletedTopics, origin, record);
+        return new RemoteStorageImage(logs, deletedTopics, origin, record, marker);
+    }
+
+    RemoteStorageImage with(StoreMarkerRecord record) {
+        return new RemoteStorageImage(logs, deletedTopics, origin, copyRestore, Optional.of(record));
     }
 
     RemoteStorageImage with(OriginRecord record) {
-        return new RemoteStorageImage(logs, deletedTopics, Optional.of(record), copyRestore);
+        return new RemoteStorageImage(logs, deletedTopics, Optional.of(record), copyRestore, marker);
     }
 
     RemoteStorageImage with(RemoteLogRecord record) {
-        return new RemoteStorageImage(logs.plus(record.id(), record), deletedTopics, origin, copyRestore);
+        return new RemoteStorageImage(logs.plus(record.id(), record), deletedTopics, origin, copyRestore, marker);
     }
 
     RemoteStorageImage with(DeletedTopicRecord record) {
-        return new RemoteStorageImage(logs, deletedTopics.plus(record.topic().id(), record), origin, copyRestore);
+        return new RemoteStorageImage(
+                logs, deletedTopics.plus(record.topic().id(), record), origin, copyRestore, marker);
     }
 
     RemoteStorageImage without(RemoveDeletedTopicRecord record) {
@@ -126,7 +139,7 @@ public final class RemoteStorageImage {
         for (int partition = 0; partition < record.partitionCount(); partition++) {
             kept = kept.minus(new PartitionId(record.id(), partition));
         }
-        return new RemoteStorageImage(kept, deletedTopics.minus(record.id()), origin, copyRestore);
+        return new RemoteStorageImage(kept, deletedTopics.minus(record.id()), origin, copyRestore, marker);
     }
 
     /** Returns the records of this image, in key order. */
@@ -137,6 +150,7 @@ public final class RemoteStorageImage {
         }
         records.addAll(deletedTopics.values());
         records.addAll(logs.values());
+        marker.ifPresent(records::add);
         origin.ifPresent(records::add);
         return records;
     }
@@ -147,11 +161,12 @@ public final class RemoteStorageImage {
                 && logs.equals(that.logs)
                 && deletedTopics.equals(that.deletedTopics)
                 && origin.equals(that.origin)
+                && marker.equals(that.marker)
                 && copyRestore.equals(that.copyRestore);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(logs, deletedTopics, origin, copyRestore);
+        return Objects.hash(logs, deletedTopics, origin, copyRestore, marker);
     }
 }

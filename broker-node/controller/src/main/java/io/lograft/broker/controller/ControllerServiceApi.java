@@ -245,6 +245,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.ConfirmTail confirm -> true;
             case MetadataCommand.AdvanceDeletedTopic advance -> true;
             case MetadataCommand.RestoreFromStorage restore -> true;
+            case MetadataCommand.NameStoreMarker name -> true;
             case MetadataCommand.ReportDirectories report -> true;
             case MetadataCommand.AssignDirectories assign -> true;
             case MetadataCommand.AllocateProducerIds allocate -> true;

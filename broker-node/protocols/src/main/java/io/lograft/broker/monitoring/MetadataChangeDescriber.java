@@ -80,6 +80,7 @@ final class MetadataChangeDescriber {
                     add("cluster", "the cluster has gone back to a copy of its files");
                 }
             }
+            case MetadataRecord.StoreMarkerRecord marker -> {}
             case MetadataRecord.OriginRecord origin -> {
                 if (!before.remote().origin().equals(now.remote().origin())) {
                     String state = origin.isComplete() ? " is complete" : " has begun";

@@ -92,6 +92,7 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
             }
             case MetadataRecord.DeletedTopicRecord deleted -> true;
             case MetadataRecord.CopyRestoreRecord restore -> true;
+            case MetadataRecord.StoreMarkerRecord marker -> true;
             case MetadataRecord.OriginRecord origin -> true;
             case MetadataRecord.RemoveDeletedTopicRecord removed -> true;
             case MetadataRecord.ClusterRecord cluster -> false;

@@ -6,7 +6,6 @@ import io.lograft.broker.remote.s3.S3Store;
 import io.lograft.broker.remote.store.AzureLocation;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.DirectoryObjectStore;
-import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.UnconfiguredObjectStore;
 import io.lograft.model.BrokerId;
@@ -22,24 +21,16 @@ public final class ObjectStoreFactory {
 
     private ObjectStoreFactory() {}
 
-    /** Opens the configured store for a tool that runs while the broker is stopped. */
+    /** Opens the configured store. */
     public static ObjectStore open(BrokerId self, RemoteStorageConfig config) {
-        return open(self, config, DirectoryStoreMountCheck.NONE);
-    }
-
-    static ObjectStore open(BrokerId self, RemoteStorageConfig config, DirectoryStoreMountCheck mount) {
         if (config.url().isEmpty()) {
             return new UnconfiguredObjectStore("broker " + self + " has no remote.storage.url");
         }
-        return open(config.url().get(), config.cloud(), mount);
+        return open(config.url().get(), config.cloud());
     }
 
     /** The store at any URL, which the caller closes. If the URL or the access is wrong, each call says so. */
     public static ObjectStore open(String url, CloudStoreSettings access) {
-        return open(url, access, DirectoryStoreMountCheck.NONE);
-    }
-
-    private static ObjectStore open(String url, CloudStoreSettings access, DirectoryStoreMountCheck mount) {
         Optional<String> fault = access.faultWith(url);
         if (fault.isPresent()) {
             return new UnconfiguredObjectStore(fault.get());
@@ -49,6 +40,6 @@ public final class ObjectStoreFactory {
         }
         return url.startsWith(CloudStoreSettings.S3_SCHEME)
                 ? S3Store.open(url, access)
-                : new DirectoryObjectStore(Path.of(url.substring(DIRECTORY.length())), mount);
+                : new DirectoryObjectStore(Path.of(url.substring(DIRECTORY.length())));
     }
 }

@@ -15,32 +15,25 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.RemoteLogLimits;
-import io.lograft.broker.remote.cloud.CloudObjectStore;
-import io.lograft.broker.remote.format.BackupObjectKeys;
-import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
+import io.lograft.broker.remote.restore.StoreMarkerGuard;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
-import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
-import io.lograft.broker.remote.store.WrongBucketGuard;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.control.BrokerSettings;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Creates and holds a broker's remote storage components: the object store, uploads and remote reads, with their
@@ -86,18 +79,12 @@ public final class RemoteStorageWiring {
         int uploadsMax = settings.get(RemoteStorageSettingTable.REMOTE_UPLOAD_CONCURRENCY);
         long deleteDelayMs =
                 settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis();
-        DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
-                () -> keptManifests(session.image()),
-                () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
-                config.storage().directories());
-        ObjectStore opened = ObjectStoreFactory.open(config.brokerId(), config.remote(), mount);
+        ObjectStore opened = ObjectStoreFactory.open(config.brokerId(), config.remote());
         store = new FailureTrackingObjectStore(
-                opened instanceof CloudObjectStore
-                        ? new WrongBucketGuard(
-                                opened,
-                                () -> keptManifests(session.image()),
-                                () -> BucketLeaseKey.prefix(session.image().clusterId()))
-                        : opened,
+                config.remote()
+                        .url()
+                        .<ObjectStore>map(url -> new StoreMarkerGuard(opened, url, session::image, session::submit))
+                        .orElse(opened),
                 member.clocks()::wallMs);
         loop = threads.taskLoop("remote", member.clocks());
         tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
@@ -153,15 +140,6 @@ public final class RemoteStorageWiring {
     private void limitTo(Limits limits) {
         logs.reconfigure(limits.uploadBytesPerSecond(), limits.producerExpiryMs());
         downloadThrottle.limitTo(limits.downloadBytesPerSecond());
-    }
-
-    /** The directories of a topic that is being purged are gone before its pointers. */
-    private static Stream<String> keptManifests(ClusterImage image) {
-        return image.remote().logs().stream()
-                .filter(pointer -> pointer.hasManifest()
-                        && (image.topic(pointer.id().topic()).isPresent()
-                                || image.remote().isRestorable(pointer.id().topic())))
-                .map(RemoteLogRecord::manifestKey);
     }
 
     private void register(BrokerMetrics metrics) {

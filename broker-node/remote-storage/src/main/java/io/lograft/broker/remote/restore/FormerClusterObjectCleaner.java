@@ -126,6 +126,7 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
     private void sweepCluster(String clusterId) {
         deleteBelow(BackupObjectKeys.ofCluster(clusterId), key -> true);
         deleteBelow(RestoreNumberAllocator.prefix(clusterId), key -> true);
+        deleteBelow(StoreMarkerGuard.prefix(clusterId), key -> true);
         deleteLeases(clusterId);
         context.bucket().eachListing(clusterId, (id, keys) -> {
             sweepPartition(id, keys);

@@ -29,17 +29,10 @@ public final class DirectoryObjectStore implements ObjectStore {
     private static final String FILE_MODE = "rw-rw----";
 
     private final Path root;
-    private final DirectoryStoreMountCheck mount;
     private final DirectoryKeyLister lister;
 
     /** The directory must exist when it is used. It is not created, as it may be a disk that is not mounted. */
     public DirectoryObjectStore(Path root) {
-        this(root, DirectoryStoreMountCheck.NONE);
-    }
-
-    /** Creates a broker's store, which checks that the directory's disk is mounted. */
-    public DirectoryObjectStore(Path root, DirectoryStoreMountCheck mount) {
-        this.mount = mount;
         this.root = root.toAbsolutePath().normalize();
         this.lister = new DirectoryKeyLister(this.root, DirectoryKeyLister.WINDOW_NAMES);
     }
@@ -70,8 +63,6 @@ public final class DirectoryObjectStore implements ObjectStore {
             }
             throw unavailable("write " + key, failed);
         }
-        // If this was the first backup, the store is in use from now on.
-        mount.require(root);
     }
 
     private static void write(Path file, List<ByteBuffer> parts) throws IOException {
@@ -171,7 +162,6 @@ public final class DirectoryObjectStore implements ObjectStore {
                     ObjectStoreException.Kind.UNAVAILABLE,
                     "the directory " + root + " of remote.storage.url does not exist");
         }
-        mount.require(root);
     }
 
     private ObjectStoreException unavailable(String what, IOException cause) {
