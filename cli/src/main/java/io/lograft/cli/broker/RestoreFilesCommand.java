@@ -12,6 +12,8 @@ import io.lograft.cli.Main;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +96,11 @@ public final class RestoreFilesCommand implements Callable<Integer> {
         CliContext.of(spec).print(CliCommandResult.of(result, out -> {
             directories.forEach(directory -> out.println("marked " + directory + " as a restored copy"));
             out.println("at the next start, offsets and schema ids skip those that were lost");
+            out.println(
+                    "note: for a day after that, a group or queue that has no offset starts at the first record, also a"
+                            + " new one. To end that once all applications have committed, run: "
+                            + ShellCommand.lograft("broker config")
+                                    .option("--remove", GroupSettingTable.EARLIEST_RESET.key()));
             if (raisesVersion) {
                 out.println("note: that start waits for all voters, and raises the metadata version to "
                         + Feature.COPY_RESTORES.version() + ", so no broker of an earlier version can join");

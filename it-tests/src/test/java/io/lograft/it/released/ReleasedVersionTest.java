@@ -1,6 +1,5 @@
 package io.lograft.it.released;
 
-import io.lograft.model.OffsetGaps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
@@ -13,6 +12,7 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import io.lograft.it.hosts.Commands;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.OffsetGaps;
 import io.lograft.testing.TestSize;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -114,7 +114,8 @@ class ReleasedVersionTest {
     void aCopyOfReleasedFilesIsRestoredWithAGap(Release release) throws IOException {
         String[] settings = unpack(release);
         Operator operator = new Operator(broker);
-        assertThat(operator.runs("cluster restore-files --earlier-restores 0 " + ClusterProcesses.logDirectory(directory, 1)))
+        assertThat(operator.runs(
+                        "cluster restore-files --earlier-restores 0 " + ClusterProcesses.logDirectory(directory, 1)))
                 .contains("raises the metadata version");
 
         broker.start(directory, settings);

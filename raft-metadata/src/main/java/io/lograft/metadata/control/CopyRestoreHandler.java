@@ -9,6 +9,7 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -44,6 +45,8 @@ final class CopyRestoreHandler {
             records.add(restore);
             records.add(
                     new MetadataRecord.ProducerIdsRecord(MetadataBackupRestorer.nextProducerId(image, numberingMs)));
+            records.addAll(
+                    DynamicSettings.beginEarliestReset(image, step.timeMs(), EarliestResetPeriod.from(step.timeMs())));
             // A deleted topic may have been restored and written to since the copy.
             image.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(epoch)));
         }

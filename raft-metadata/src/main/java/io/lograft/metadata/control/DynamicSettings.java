@@ -66,7 +66,11 @@ public final class DynamicSettings {
         if (wallMs == 0 || topics.isEmpty() || !image.supports(Feature.EARLIEST_RESET)) {
             return List.of();
         }
-        EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs, topics);
+        return beginEarliestReset(image, wallMs, EarliestResetPeriod.from(wallMs, topics));
+    }
+
+    /** Returns the record that begins this period, and keeps one that still runs. */
+    static List<MetadataRecord> beginEarliestReset(ClusterImage image, long wallMs, EarliestResetPeriod begun) {
         SortedMap<String, String> settings = new TreeMap<>(image.settings(SettingsOwner.ALL_BROKERS));
         settings.put(
                 GroupSettingTable.EARLIEST_RESET.key(),

@@ -43,6 +43,13 @@ final class CopyRestoreHandlerTest {
     }
 
     @Test
+    void aGroupThatIsNewerThanTheCopyStartsAtTheFirstRecord() {
+        report(1, 100);
+
+        assertThat(image.earliestReset(NOW_MS).orElseThrow().covers("orders")).isTrue();
+    }
+
+    @Test
     void theGapBeginsAtTheLongestLogInAnyOrderOfReports() {
         report(1, 0);
         MetadataRecord.CopyRestoreRecord begun = image.remote().copyRestore();
