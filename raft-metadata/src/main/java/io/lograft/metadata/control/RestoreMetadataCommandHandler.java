@@ -144,8 +144,9 @@ public final class RestoreMetadataCommandHandler {
             return TopicMetadataCommandHandler.checkNewName(image, wanted)
                     .orElseGet(() -> DeletedTopicSealer.unseal(image, isRenamed ? renamed(next) : next, wanted));
         }
+        int jumpCount = Math.max(1, image.remote().copyRestore().jumpCount());
         DeletedTopicRecord kept =
-                deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, 1);
+                deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, jumpCount);
         DeletedTopicRecord shape =
                 withGrowth(kept, inNextIncarnation(image, kept.topic().growth()));
         MetadataCommandResult created =

@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
@@ -88,6 +89,20 @@ final class CopyRestoreHandlerTest {
 
         assertThat(image.gapsOf(orders).floor()).isEqualTo(6 * STEP);
         assertThat(image.remote().copyRestore().dueSchemaJumpCount()).isEqualTo(3);
+    }
+
+    @Test
+    void aDeletedTopicJumpsAsFarWhenItIsRestored() {
+        PartitionId deleted = world.topic("deleted", 1, 3, Map.of("remote.storage.enable", "true"));
+        world.submit(new MetadataCommand.DeleteTopic("deleted", Optional.empty()));
+        image = world.image().apply(world.image().index() + 1, List.of(new MetadataRecord.RemoveTopicRecord(deleted.topic())));
+        report(3, 100);
+
+        var undelete = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0));
+        long index = image.index() + 1;
+        image = image.apply(index, MetadataCommandDispatcher.decide(image, index, undelete).records());
+
+        assertThat(image.gapsOf(deleted).floor()).isEqualTo(6 * STEP);
     }
 
     @Test
