@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
@@ -16,6 +15,7 @@ import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the quorum decides when the brokers start from a copy of their files. */
@@ -95,12 +95,14 @@ final class CopyRestoreHandlerTest {
     void aDeletedTopicJumpsAsFarWhenItIsRestored() {
         PartitionId deleted = world.topic("deleted", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("deleted", Optional.empty()));
-        image = world.image().apply(world.image().index() + 1, List.of(new MetadataRecord.RemoveTopicRecord(deleted.topic())));
+        image = world.image()
+                .apply(world.image().index() + 1, List.of(new MetadataRecord.RemoveTopicRecord(deleted.topic(), 1)));
         report(3, 100);
 
         var undelete = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0));
         long index = image.index() + 1;
-        image = image.apply(index, MetadataCommandDispatcher.decide(image, index, undelete).records());
+        image = image.apply(
+                index, MetadataCommandDispatcher.decide(image, index, undelete).records());
 
         assertThat(image.gapsOf(deleted).floor()).isEqualTo(6 * STEP);
     }
