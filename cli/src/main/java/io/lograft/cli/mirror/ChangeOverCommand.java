@@ -5,6 +5,7 @@ import io.lograft.broker.report.MirrorJson;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.WaitNotice;
 import io.lograft.cli.mirror.MirrorCommand.MirrorSubcommand;
 import io.lograft.client.Lograft;
@@ -28,7 +29,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the present state and the groups that would have to be rewound, and change nothing.")
+            description = "Show the present state and the groups that would be rewound, and change nothing.")
     private boolean isDryRun;
 
     abstract CheckedChangeOver plan(MirrorAdmin mirrors);
@@ -60,19 +61,27 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
         MirrorAdmin.Ending ending =
                 new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups, answer.skippedRecords());
         return CliCommandResult.of(MirrorJson.of(ending, done.findings()), out -> {
-            out.print(MirrorStatusFormatter.partitions(ending.partitions()));
-            MirrorStatusFormatter.printNotes(out, ending.notes());
-            MirrorStatusFormatter.printFindings(out, done.findings());
-            ending.skippedRecords()
-                    .forEach(loss -> out.println(TerminalEscaper.escapeLine(
-                            "group " + loss.group() + (isDryRun ? " would skip" : " skips") + " up to "
-                                    + Amount.of(loss.recordCount(), "deleted record") + " of "
-                                    + Amount.some(loss.topics()))));
-            if (!groups.isEmpty()) {
-                out.println("These groups could skip records. Rewind them before their consumers start:");
-                groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
-            }
-        });
+                    out.print(MirrorStatusFormatter.partitions(ending.partitions()));
+                    MirrorStatusFormatter.printNotes(out, ending.notes());
+                    MirrorStatusFormatter.printFindings(out, done.findings());
+                    ending.skippedRecords()
+                            .forEach(loss -> out.println(TerminalEscaper.escapeLine(
+                                    "group " + loss.group() + (isDryRun ? " would skip" : " skips") + " up to "
+                                            + Amount.of(loss.recordCount(), "deleted record") + " of "
+                                            + Amount.some(loss.topics()))));
+                    if (!groups.isEmpty()) {
+                        out.println("These groups could skip records. Stop their consumers, and rewind them:");
+                        groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
+                    }
+                })
+                .then(() -> {
+                    if (this instanceof FailOver && !isDryRun && !groups.isEmpty()) {
+                        throw new CliFailure(
+                                "UNSAFE_CHANGE",
+                                "the topics are writable, but " + Amount.present(groups.size(), "group")
+                                        + " not rewound; stop their consumers, and repeat the command");
+                    }
+                });
     }
 
     /** {@code mirror promote}. */
@@ -102,7 +111,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
             name = "failover",
             description = {
                 "Make mirrored topics writable without waiting for the source, because it is gone.",
-                "Records that were not copied yet are missing. It prints the lag that was last known, and the groups to rewind."
+                "Records that were not copied yet are missing. It prints the lag that was last known, and rewinds the groups that could skip records."
             },
             footer = {"", "Example:", "  lograft mirror failover old"})
     static final class FailOver extends ChangeOverCommand {

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Lograft;
-import io.lograft.client.MirrorAdmin;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.it.fixtures.ClusterProcesses;
@@ -256,14 +255,15 @@ class TwoClustersTest {
 
             assertThat(lograft(west, "mirror failover old").orFail())
                     .containsPattern("results +0 +failed-over +0 +9 +9")
-                    .contains("group reset-offsets 'new stage' --topic=orders --to-earliest --execute");
+                    .containsPattern("these groups start again at the first record.*: new stage")
+                    .contains("broker config --remove auto.offset.reset.earliest.until");
+            assertThat(cluster.admin().groups().committed("new stage")).isEqualTo(Map.of(ORDERS, 0L));
             assertThat(cluster.admin().groups().committed("stage")).isEqualTo(Map.of(ORDERS, 2L));
             assertThat(cluster.admin()
                             .mirrors()
                             .failOver("old", List.of(), PATIENCE)
                             .groupsAtRisk())
-                    .extracting(MirrorAdmin.GroupToRewind::group)
-                    .containsExactly("new stage");
+                    .isEmpty();
             holder.close(Duration.ZERO);
         }
     }

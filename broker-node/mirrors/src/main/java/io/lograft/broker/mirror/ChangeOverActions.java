@@ -82,6 +82,9 @@ public interface ChangeOverActions {
     /** Asks where the groups here stand in these topics. */
     MirrorLocalOffsets localGroups(SortedSet<String> topics);
 
+    /** Commits these offsets for a group without members, except where it has committed in this cluster. */
+    void rewind(String group, SortedMap<TopicPartition, Long> offsets);
+
     /** Lets the ids of new schemas jump so many times. */
     void skipSchemaIds(int jumpCount);
 }

@@ -48,8 +48,13 @@ public final class MirrorChangeOver {
     private static final long FOLLOW_DELETIONS_MS = 10_000;
     private static final long READ_GROUPS_MS = 10_000;
 
-    /** These topics have become writable, and the groups stand at these offsets. */
-    public record Outcome(SortedSet<String> topics, List<String> notes, MirrorLocalOffsets groups) {}
+    /**
+     * These topics have become writable, and the groups stood at these offsets then.
+     *
+     * @param safeGroups the groups at risk that are rewound, or need not be
+     */
+    public record Outcome(
+            SortedSet<String> topics, List<String> notes, MirrorLocalOffsets groups, Set<String> safeGroups) {}
 
     private final ChangeOverActions actions;
     private final ChangeOverRequest request;
@@ -91,7 +96,7 @@ public final class MirrorChangeOver {
     /** Runs the change-over. If it throws {@link RequestFailedException}, it has tried once to undo its changes. */
     public Outcome run() {
         if (topics.isEmpty() && (!request.endsMirror() || mirror.state() == Mirror.State.ENDED)) {
-            return readGroupsAndReport();
+            return rewindGroupsAndReport();
         }
         boolean asksSource = !request.isFailover() && mirror.state() == Mirror.State.RUNNING;
         try {
@@ -116,7 +121,7 @@ public final class MirrorChangeOver {
         }
         makeWritable();
         awaitLeaders();
-        return readGroupsAndReport();
+        return rewindGroupsAndReport();
     }
 
     /** The topics of the request that are still read-only. */
@@ -386,12 +391,14 @@ public final class MirrorChangeOver {
         }
     }
 
-    private Outcome readGroupsAndReport() {
+    private Outcome rewindGroupsAndReport() {
         MirrorLocalOffsets groups = readGroups();
         if (topics.isEmpty()) {
             notes.add("no topic was read-only any more");
         }
-        return new Outcome(names(), List.copyOf(notes), groups);
+        FailoverGroupRewind.Result rewound = new FailoverGroupRewind(actions, request).run(groups);
+        notes.addAll(rewound.notes());
+        return new Outcome(names(), List.copyOf(notes), groups, rewound.safeGroups());
     }
 
     /** Reads the offsets here. It comes last, so that a missing coordinator cannot hold a failover up. */

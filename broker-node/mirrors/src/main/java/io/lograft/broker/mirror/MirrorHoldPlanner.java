@@ -131,7 +131,7 @@ public final class MirrorHoldPlanner {
 
     /**
      * Returns the moves of one mirror's topics after a failover. A hold ends once all groups have read the copied records.
-     * It stays where a group is at risk, because nothing shows whether the operator has rewound that group yet.
+     * It stays where a group is at risk, because that group may not be rewound yet.
      */
     public static List<MirrorChange.MoveHolds> afterFailover(
             ClusterImage image, String mirror, Collection<TopicLink> links, MirrorLocalOffsets here) {

@@ -54,10 +54,41 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
      */
     public record Loss(long recordCount, SortedSet<String> topics, SortedSet<TopicPartition> belowStart) {}
 
-    /** Returns the offsets, and one for each group at risk that has none yet, where the copied records began for it. */
+    /**
+     * Returns where each of the mirror's groups at risk must start again in these failed-over topics. A partition is left out
+     * if the group is there already or has committed in this cluster, and a group if the starts of its topics are unknown.
+     */
+    public SortedMap<String, SortedMap<TopicPartition, Long>> rewinds(
+            ClusterImage image, String mirror, Set<String> failedOverTopics) {
+        Set<Map.Entry<String, TopicPartition>> safe = offsets.stream()
+                .filter(offset -> offset.isOwn() || offset.offset() <= starts.getOrDefault(offset.partition(), -1L))
+                .map(offset -> Map.entry(offset.group().name(), offset.partition()))
+                .collect(Collectors.toSet());
+        SortedMap<String, SortedMap<TopicPartition, Long>> rewinds = new TreeMap<>();
+        image.mirrors().progress(mirror).groupsAtRisk().forEach((group, entries) -> {
+            List<TopicPartition> partitions = entries.stream()
+                    .flatMap(entry -> FailoverGroupsAtRisk.partitionsOf(entry, image).stream())
+                    .filter(partition -> failedOverTopics.contains(partition.topic()))
+                    .toList();
+            if (starts.keySet().containsAll(partitions)) {
+                SortedMap<TopicPartition, Long> targets = new TreeMap<>();
+                partitions.stream()
+                        .filter(partition -> !safe.contains(Map.entry(group, partition)))
+                        .forEach(partition -> targets.put(partition, starts.get(partition)));
+                rewinds.put(group, targets);
+            }
+        });
+        return rewinds;
+    }
+
+    /**
+     * Returns the offsets. A group at risk that has not committed here needs all records, also once it is rewound, so it
+     * stands where the copied records began for it.
+     */
     private List<Offset> withGroupsAtRisk(ClusterImage image, String mirror, Predicate<String> isFailedOver) {
         List<Offset> all = new ArrayList<>(offsets);
         Set<Map.Entry<String, TopicPartition>> present = offsets.stream()
+                .filter(offset -> offset.isOwn() || offset.offset() < starts.getOrDefault(offset.partition(), 0L))
                 .map(offset -> Map.entry(offset.group().name(), offset.partition()))
                 .collect(Collectors.toSet());
         image.mirrors()
@@ -73,6 +104,8 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
                                     .map(link ->
                                             link.hold(partition.partition()).sourceStartOffset())
                                     .orElse(-1L);
+                            all.removeIf(offset -> offset.group().name().equals(group)
+                                    && offset.partition().equals(partition));
                             all.add(new Offset(
                                     new Group(group, false, false),
                                     partition,

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -165,6 +166,29 @@ final class MirrorChangeOverTest {
 
         assertThat(model.image().earliestReset(ModelChangeOver.WALL_MS)).isEmpty();
         assertThat(partial.image().earliestReset(ModelChangeOver.WALL_MS)).isPresent();
+    }
+
+    @Test
+    void aFailoverRewindsTheGroupsAtRiskUnlessTheyHaveMovedHere() {
+        TopicPartition input = new TopicPartition("a", 0);
+        SortedMap<String, List<String>> atRisk = new TreeMap<>();
+        Stream.of("ahead", "missing", "moved", "running").forEach(group -> atRisk.put(group, List.of("a")));
+        model.change(new MirrorChange.NameGroupsAtRisk(ModelChangeOver.MIRROR, atRisk));
+        model.runningGroups = Set.of("running");
+        model.groups = Optional.of(new MirrorLocalOffsets(
+                List.of(
+                        new Offset(new Group("ahead", false, false), input, 6, 0),
+                        new Offset(new Group("moved", false, false), input, 6, 0, true),
+                        new Offset(new Group("copied", false, false), input, 6, 0)),
+                new TreeMap<>(Map.of(input, 2L))));
+
+        ModelChangeOver.Run failover = model.failOver().until(Action.REWIND);
+        failover.stepWithLostAnswer();
+
+        assertThat(failover.notes())
+                .contains("group running is NOT rewound: it has members")
+                .anyMatch(note -> note.startsWith("these groups start again") && note.endsWith(": ahead, missing"));
+        assertThat(model.rewound).isEqualTo(Map.of("ahead", Map.of(input, 2L), "missing", Map.of(input, 2L)));
     }
 
     private static long floor(ModelChangeOver of) {

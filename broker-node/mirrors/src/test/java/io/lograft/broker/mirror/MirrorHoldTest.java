@@ -145,6 +145,9 @@ final class MirrorHoldTest {
         assertThat(losses.get("stage").belowStart()).containsExactly(IN);
         assertThat(losses.get("queue").recordCount()).isEqualTo(1 + 2);
         assertThat(losses.get("new").recordCount()).isEqualTo(2 + 3);
+        MirrorLocalOffsets rewound = new MirrorLocalOffsets(List.of(at("new", 2)), here.starts());
+        assertThat(rewound.losses(model.image(), ModelChangeOver.MIRROR, Set.of("a")))
+                .containsExactly(Map.entry("new", losses.get("new")));
     }
 
     @Test

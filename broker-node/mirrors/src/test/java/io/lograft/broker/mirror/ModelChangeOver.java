@@ -60,6 +60,8 @@ final class ModelChangeOver {
     int schemaJumpCount;
     long start;
     Set<String> copiedGroups = Set.of();
+    Set<String> runningGroups = Set.of();
+    final SortedMap<String, SortedMap<TopicPartition, Long>> rewound = new TreeMap<>();
 
     /** Empty while the coordinators here do not answer. */
     Optional<MirrorLocalOffsets> groups = Optional.of(MirrorLocalOffsets.NONE);
@@ -111,6 +113,7 @@ final class ModelChangeOver {
         COPY_OFFSETS,
         LOCAL_STARTS,
         LOCAL_GROUPS,
+        REWIND,
         SKIP_SCHEMA_IDS
     }
 
@@ -361,6 +364,16 @@ final class ModelChangeOver {
                     Action.LOCAL_GROUPS,
                     () -> groups.orElseThrow(
                             () -> new RequestFailedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no coordinator")));
+        }
+
+        @Override
+        public void rewind(String group, SortedMap<TopicPartition, Long> offsets) {
+            run.perform(Action.REWIND, () -> {
+                if (runningGroups.contains(group)) {
+                    throw new RequestFailedException(ErrorCode.GROUP_NOT_EMPTY, "it has members");
+                }
+                return rewound.put(group, offsets);
+            });
         }
 
         @Override

@@ -4,23 +4,28 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.client.Access;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -168,6 +173,17 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     @Override
     public MirrorLocalOffsets localGroups(SortedSet<String> topics) {
         return attempt(() -> new MirrorLocalOffsetReader(context, topics).read());
+    }
+
+    @Override
+    public void rewind(String group, SortedMap<TopicPartition, Long> offsets) {
+        ClusterImage image = context.image();
+        Map<PartitionId, SourceClusterClient.Position> positions = new TreeMap<>();
+        offsets.forEach((partition, offset) -> image.topic(partition.topic())
+                .ifPresent(topic -> positions.put(
+                        new PartitionId(topic.id(), partition.partition()),
+                        new SourceClusterClient.Position(offset, ""))));
+        attempt(() -> await(context.peers().commit(group, positions, CommittedOffset.MIRRORED_UNLESS_OWN)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.ChangeOverRequest;
+import io.lograft.broker.mirror.FailoverGroupRewind;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverUndo;
@@ -12,6 +13,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.model.Amount;
 import io.lograft.model.ShellCommand;
 import io.lograft.proto.v1.CopyStatus;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,12 +84,13 @@ final class MirrorChangeOverService {
                         context.metadata().mirror(request.mirror()),
                         loop -> new MirrorLocalOffsetReader(context, topics).read());
         EndMirrorResponse.Builder response = EndMirrorResponse.newBuilder();
-        nameGroups(
-                request,
-                request.topicsIn(
-                        context.image(), link -> request.isFailover() && link.state() != TopicLink.State.PROMOTED),
-                here,
-                response);
+        ClusterImage image = context.image();
+        Set<String> failedOver =
+                request.topicsIn(image, link -> request.isFailover() && link.state() != TopicLink.State.PROMOTED);
+        FailoverGroupRewind.Result rewound = FailoverGroupRewind.plan(image, request.mirror(), failedOver, here);
+        response.addAllNotes(rewound.notes());
+        Set<String> reset = image.supports(Feature.EARLIEST_RESET) ? failedOver : Set.of();
+        nameGroups(request, failedOver, here, rewound.safeGroups(), reset::contains, response);
         return response.build();
     }
 
@@ -165,15 +169,17 @@ final class MirrorChangeOverService {
             response.addAllNotes(notesOnOffsets(status.orElseThrow().syncStatus()));
         }
         Set<String> writable = request.topicsIn(context.image(), link -> !link.isReadOnly());
-        context.image()
+        Optional<EarliestResetPeriod> reset = context.image()
                 .earliestReset(context.clock().wallMs())
-                .filter(period -> writable.stream().anyMatch(period::covers))
-                .ifPresent(period -> response.addNotes(period.note()));
+                .filter(period -> writable.stream().anyMatch(period::covers));
+        reset.ifPresent(period -> response.addNotes(period.note()));
         nameGroups(
                 request,
                 request.topicsIn(
                         context.image(), link -> request.isFailover() && link.state() == TopicLink.State.FAILED_OVER),
                 outcome.groups(),
+                outcome.safeGroups(),
+                topic -> reset.filter(period -> period.covers(topic)).isPresent(),
                 response);
         return response.build();
     }
@@ -192,11 +198,18 @@ final class MirrorChangeOverService {
         return notes;
     }
 
-    /** All of it follows from stored state, so a command that is repeated after a lost answer names the groups again. */
+    /**
+     * Names the groups that lack records, and those that only the operator can rewind. All of it follows from stored state,
+     * so a command that is repeated after a lost answer names them again.
+     *
+     * @param isReset tests whether a topic's readers get the first record if that of their copied offset is deleted
+     */
     private void nameGroups(
             ChangeOverRequest request,
             Set<String> failedOver,
             MirrorLocalOffsets here,
+            Set<String> safeGroups,
+            Predicate<String> isReset,
             EndMirrorResponse.Builder response) {
         ClusterImage image = context.image();
         FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
@@ -204,14 +217,20 @@ final class MirrorChangeOverService {
                 .progress(request.mirror())
                 .groupsAtRisk()
                 .forEach((group, entries) -> entries.stream()
-                        .filter(entry -> failedOver.contains(FailoverGroupsAtRisk.topicOf(entry)))
+                        .filter(entry ->
+                                !safeGroups.contains(group) && failedOver.contains(FailoverGroupsAtRisk.topicOf(entry)))
                         .forEach(entry -> atRisk.add(group, List.of(entry))));
         here.losses(image, request.mirror(), failedOver).forEach((group, loss) -> {
             response.addSkippedRecordsBuilder()
                     .setGroup(group)
                     .setRecordCount(loss.recordCount())
                     .addAllTopics(loss.topics());
-            atRisk.addMissing(group, loss.belowStart(), image);
+            atRisk.addMissing(
+                    group,
+                    loss.belowStart().stream()
+                            .filter(partition -> !isReset.test(partition.topic()))
+                            .toList(),
+                    image);
         });
         if (response.getSkippedRecordsCount() > 0) {
             response.addNotes(

@@ -303,8 +303,8 @@ final class MirrorMetadataSyncer {
                 .map(TopicNameAndConfigValidator::abbreviate)
                 .toList();
         if (!groups.isEmpty()) {
-            notes.add("these groups have no offsets here that agree with the copied records, and must be reset after a"
-                    + " failover: " + Amount.some(groups));
+            notes.add("these groups have no offsets here that agree with the copied records, so they start at the first"
+                    + " record after a failover: " + Amount.some(groups));
         }
         offsets = new Offsets(last.readAtMs(), last.groupCount(), notes);
     }

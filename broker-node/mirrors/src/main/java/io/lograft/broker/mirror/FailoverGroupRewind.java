@@ -1,0 +1,86 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The last step of a failover, which sets the {@linkplain FailoverGroupsAtRisk groups at risk} to the first record. It
+ * replaces no offset that was committed in this cluster, so a repeated command is harmless. Owned by: the change-over's
+ * task.
+ */
+public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest request) {
+    private static final long RETRY_MS = 10_000;
+
+    /** {@code safeGroups} are the groups at risk that are rewound, or need not be. */
+    public record Result(Set<String> safeGroups, List<String> notes) {}
+
+    /** Returns what a failover of these topics would do if no group had members. */
+    public static Result plan(ClusterImage image, String mirror, Set<String> topics, MirrorLocalOffsets groups) {
+        return result(rewinds(image, mirror, topics, groups), "would start", List.of());
+    }
+
+    /** Rewinds the groups that have no members. The others, and those without a coordinator, get a note. */
+    Result run(MirrorLocalOffsets groups) {
+        ClusterImage image = actions.image();
+        Set<String> topics = request.topicsIn(image, link -> link.state() == TopicLink.State.FAILED_OVER);
+        long endMs = actions.nowMs() + RETRY_MS;
+        SortedMap<String, SortedMap<TopicPartition, Long>> done = new TreeMap<>();
+        List<String> refusals = new ArrayList<>();
+        rewinds(image, request.mirror(), topics, groups).forEach((group, offsets) -> {
+            try {
+                if (!offsets.isEmpty()) {
+                    commit(group, offsets, endMs);
+                }
+                done.put(group, offsets);
+            } catch (RequestFailedException refused) {
+                refusals.add("group " + TopicNameAndConfigValidator.abbreviate(group) + " is NOT rewound: "
+                        + refused.getMessage());
+            }
+        });
+        return result(done, "start", refusals);
+    }
+
+    /** Older coordinators cannot spare the offsets that were committed here. */
+    private static Map<String, SortedMap<TopicPartition, Long>> rewinds(
+            ClusterImage image, String mirror, Set<String> topics, MirrorLocalOffsets groups) {
+        return image.supports(Feature.MIRROR_OWNERSHIP) ? groups.rewinds(image, mirror, topics) : Map.of();
+    }
+
+    private void commit(String group, SortedMap<TopicPartition, Long> offsets, long endMs) {
+        while (true) {
+            try {
+                actions.rewind(group, offsets);
+                return;
+            } catch (RequestFailedException failure) {
+                if (!ChangeOverRetries.mayPass(failure.code()) || actions.nowMs() >= endMs) {
+                    throw failure;
+                }
+                actions.sleep(ChangeOverRetries.POLL_MS);
+            }
+        }
+    }
+
+    private static Result result(
+            Map<String, SortedMap<TopicPartition, Long>> rewinds, String verb, List<String> refusals) {
+        List<String> notes = new ArrayList<>();
+        MirrorLocalOffsets.noteOn(
+                        rewinds.keySet().stream()
+                                .filter(group -> !rewinds.get(group).isEmpty())
+                                .toList(),
+                        "these groups " + verb + " again at the first record, because their offsets were not copied,"
+                                + " or are ahead of the copied results")
+                .ifPresent(notes::add);
+        notes.addAll(refusals);
+        return new Result(Set.copyOf(rewinds.keySet()), notes);
+    }
+}
