@@ -175,6 +175,7 @@ class EveryCommandTest {
                 new Row(Cluster.GROUPS, "group list", "客户"),
                 new Row(Cluster.GROUPS, "group describe 客户", "group 客户: Empty"),
                 new Row(Cluster.GROUPS, "group reset-offsets 客户 --to-earliest --execute", "größe"),
+                new Row(Cluster.GROUPS, "group release 客户", "group 客户 does not wait\n"),
                 new Row(Cluster.GROUPS, "group delete 客户", "客户"),
                 new Row(Cluster.QUEUES, "queue create 邮件 --topic größe --no-dead-letter", "created queue 邮件 on größe"),
                 new Row(

@@ -1,6 +1,7 @@
 package io.lograft.cli.explain;
 
 import io.lograft.broker.report.ExplainFindingsCollector;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.WaitNotice;
@@ -11,6 +12,7 @@ import io.lograft.client.group.GroupDescription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +47,13 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         Duration passed = Duration.ofSeconds(Math.max(0, seconds));
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
+            List<Finding> waits = new ExplainFindingsCollector(admin).ofStreams(group);
+            if (!waits.isEmpty()
+                    && admin.groups().list().stream()
+                            .noneMatch(known -> known.groupId().equals(group))) {
+                context.print(ExplainCommandOutput.of("group " + group, waits));
+                return 0;
+            }
             GroupDescription before = describe(admin);
             if (ShareGroupAdminMisuseChecker.isQueue(before.kind())) {
                 throw ShareGroupAdminMisuseChecker.refusal(group, "explain");

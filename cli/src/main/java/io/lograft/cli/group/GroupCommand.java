@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             DescribeGroupCommand.class,
             ResetOffsetsCommand.class,
             GroupCommand.Delete.class,
+            ReleaseGroupCommand.class,
             ExplainGroupCommand.class
         })
 public final class GroupCommand implements Callable<Integer> {

@@ -124,6 +124,7 @@ public enum Feature {
     SENT_INDEXES(11, "noticing a quorum that has gone back by only a few changes"),
     /** Below this version, only the broker that is asked checks the name, in the metadata that it has. */
     AUTOMATIC_CREATIONS(11, "the controller's check that no automatic creation takes a deleted topic's name"),
+    UNCONFIRMED_CHANGELOGS(11, "Kafka Streams applications that wait after a failover or restore"),
     /** A restore of the metadata sets it at any version, like {@link #PAUSED_DELETIONS}. */
     EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore"),
     STORE_MARKER(11, "the marker that finds brokers which share no remote storage"),

@@ -1,5 +1,6 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
@@ -9,6 +10,7 @@ import io.lograft.metadata.command.MirrorProgress.Attempt;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -88,11 +90,12 @@ final class MirrorChangeOverHandler {
                 return advanced;
             }
             if (change.state() == TopicLink.State.FAILED_OVER) {
-                records.addAll(OffsetGapPlanner.afterEnds(
-                        image,
-                        image.topic(topic.getKey()).orElseThrow(),
-                        topic.getValue(),
-                        change.sourceEnds().getOrDefault(topic.getKey(), topic.getValue())));
+                OffsetGapPlanner.afterEnds(
+                                image,
+                                image.topic(topic.getKey()).orElseThrow(),
+                                topic.getValue(),
+                                change.sourceEnds().getOrDefault(topic.getKey(), topic.getValue()))
+                        .forEach(record -> records.add(withUnconfirmedChangelog(image, record)));
             }
             records.addAll(advanced.records());
             stillFrozen.remove(image.topic(topic.getKey()).orElseThrow().name());
@@ -125,6 +128,12 @@ final class MirrorChangeOverHandler {
         }
         records.add(new MetadataRecord.MirrorProgressRecord(after));
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
+    }
+
+    private static MetadataRecord withUnconfirmedChangelog(ClusterImage image, MetadataRecord record) {
+        return record instanceof MetadataRecord.TopicRecord topic && image.supports(Feature.UNCONFIRMED_CHANGELOGS)
+                ? topic.with(StreamsChangelogs.marked(topic.name(), topic.configs()), topic.growth())
+                : record;
     }
 
     /** Returns true if the command was already applied, and is being retried because its reply was lost. */

@@ -15,6 +15,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ShellCommand;
@@ -42,13 +43,25 @@ public final class RestoreMetadataCommandHandler {
                 image.remote().isBeingRestored() ? adopt(image, adopt) : noRestoreInProgress();
             case RestoreStep.Create create ->
                 image.remote().isBeingRestored()
-                        ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed(), 0)
+                        ? create(
+                                image,
+                                withUnconfirmedChangelog(image, create.topic()),
+                                create.topic().topic().name(),
+                                create.placementSeed(),
+                                0)
                         : noRestoreInProgress();
             case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found);
             case RestoreStep.SkipLost skip -> CopyRestoreHandler.skipLost(image, skip);
             case RestoreStep.SetSchemaIdFloor ids -> CopyRestoreHandler.setSchemaIdFloor(image, ids.floor());
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
+    }
+
+    private static DeletedTopicRecord withUnconfirmedChangelog(ClusterImage image, DeletedTopicRecord shape) {
+        TopicRecord topic = shape.topic();
+        return image.supports(Feature.UNCONFIRMED_CHANGELOGS)
+                ? shape.with(topic.with(StreamsChangelogs.marked(topic.name(), topic.configs()), topic.growth()))
+                : shape;
     }
 
     /**

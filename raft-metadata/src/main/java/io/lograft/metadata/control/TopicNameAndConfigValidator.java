@@ -108,6 +108,9 @@ public final class TopicNameAndConfigValidator {
         if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)) {
             return Optional.of(Feature.RESTORE_HOLDS);
         }
+        if (setting.equals(TopicSettingTable.UNCONFIRMED_CHANGELOG)) {
+            return Optional.of(Feature.UNCONFIRMED_CHANGELOGS);
+        }
         if (KafkaCompatibilitySettingTable.isOfKafka44(setting.key())) {
             return Optional.of(Feature.KAFKA_4_4_SETTINGS);
         }

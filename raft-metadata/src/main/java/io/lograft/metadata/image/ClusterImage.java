@@ -13,6 +13,7 @@ import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.BrokerId;
 import io.lograft.model.DeletionGate;
 import io.lograft.model.DeletionHold;
@@ -203,6 +204,16 @@ public final class ClusterImage {
         return Optional.ofNullable(settings(SettingsOwner.ALL_BROKERS).get(GroupSettingTable.EARLIEST_RESET.key()))
                 .map(GroupSettingTable.EARLIEST_RESET.values()::parse)
                 .filter(period -> !period.isOver(wallMs));
+    }
+
+    /** Returns the names of the topics for which a Kafka Streams application with this id waits. */
+    public List<String> unconfirmedChangelogs(String application) {
+        return topicIdsByName.tailMap(application + "-").keySet().stream()
+                .takeWhile(name -> name.startsWith(application + "-"))
+                .filter(name -> StreamsChangelogs.mayBelongTo(name, application))
+                .filter(name -> StreamsChangelogs.isUnconfirmed(
+                        topic(name).orElseThrow().configs()))
+                .toList();
     }
 
     /** The rack that a broker has named; empty for none. */

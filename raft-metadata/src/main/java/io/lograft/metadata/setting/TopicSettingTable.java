@@ -27,6 +27,13 @@ public final class TopicSettingTable {
             .described("If true, producers are refused. \"lograft mirror promote\" sets it in the cluster that it"
                     + " copies from.");
 
+    public static final Setting<Boolean> UNCONFIRMED_CHANGELOG = ROWS.withoutBrokerKey(flag())
+            .topicKey("changelog.unconfirmed")
+            .byDefault(false)
+            .newInMetadata()
+            .described("If true, the Kafka Streams application with this changelog cannot join its group. A failover"
+                    + " or a cluster's restore sets it, and \"lograft group release\" removes it.");
+
     public static final Setting<Integer> NUM_PARTITIONS = ROWS.broker("num.partitions", ints(1, 10_000))
             .byDefault(1)
             .described("The default number of partitions of a new topic.");

@@ -41,6 +41,11 @@ public interface GroupCoordinatorTopicView {
         return false;
     }
 
+    /** Returns the names of the topics for which a Kafka Streams application with this id waits. */
+    default List<String> unconfirmedChangelogs(String application) {
+        return List.of();
+    }
+
     /** Returns the name of the mirror that copies this topic, or empty if the topic is not a read-only copy. */
     default Optional<String> mirrorOf(TopicId id) {
         return Optional.empty();

@@ -11,6 +11,7 @@ import io.lograft.broker.group.GroupRequest.DeleteOffsets;
 import io.lograft.broker.group.GroupRequest.Describe;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.util.Collection;
@@ -207,6 +208,11 @@ public final class GroupShard {
                     "groups and queues wait, because the metadata may be older than the logs; see lograft cluster health");
             return;
         }
+        List<String> changelogs = isStreamsJoin(request) ? topics.unconfirmedChangelogs(request.groupId()) : List.of();
+        if (!changelogs.isEmpty()) {
+            context.refuse(requestId, ErrorCode.BUSY, "this application " + StreamsChangelogs.reason(changelogs));
+            return;
+        }
         switch (request) {
             case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, context);
             case CommitOffsets commit ->
@@ -256,6 +262,12 @@ public final class GroupShard {
             case GroupRequest.ShareHeartbeat heartbeat -> heartbeat.memberEpoch() >= 0;
             default -> false;
         };
+    }
+
+    private static boolean isStreamsJoin(GroupRequest request) {
+        return request instanceof GroupRequest.Join join
+                && join.protocols().stream()
+                        .anyMatch(protocol -> protocol.name().equals(StreamsChangelogs.ASSIGNOR));
     }
 
     private boolean isShareGroup(String groupId) {

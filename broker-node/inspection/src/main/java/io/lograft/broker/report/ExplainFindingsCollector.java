@@ -2,8 +2,10 @@ package io.lograft.broker.report;
 
 import io.lograft.client.Admin;
 import io.lograft.client.TopicDescription;
+import io.lograft.client.TopicListing;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.queue.QueueDescription;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Problem;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
@@ -26,7 +28,8 @@ public record ExplainFindingsCollector(Admin admin) {
 
     /** Compares two samples of a group, between which {@code passed} has gone by. */
     public List<Finding> ofGroup(GroupDescription before, GroupDescription now, Duration passed) {
-        List<Finding> findings = new ArrayList<>(new TransactionFindingsCollector(admin).aboutGroup(now, passed));
+        List<Finding> findings = new ArrayList<>(now.members().isEmpty() ? ofStreams(now.groupId()) : List.of());
+        findings.addAll(new TransactionFindingsCollector(admin).aboutGroup(now, passed));
         ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
         findings.addAll(atCoordinator(ofCluster, now.coordinator().brokerId()));
         for (GroupDescription.Partition partition : now.partitions()) {
@@ -35,6 +38,22 @@ public record ExplainFindingsCollector(Admin admin) {
         }
         findings.addAll(GroupFindings.of(before, now, passed, starts(now)));
         return findings;
+    }
+
+    /** Says why a Kafka Streams application with this id cannot join, if it cannot. Its group need not exist. */
+    public List<Finding> ofStreams(String application) {
+        List<String> changelogs = admin.listTopics().stream()
+                .map(TopicListing::name)
+                .filter(topic -> StreamsChangelogs.mayBelongTo(topic, application))
+                .filter(topic -> StreamsChangelogs.isUnconfirmed(
+                        admin.describeTopic(topic).configs()))
+                .toList();
+        return changelogs.isEmpty()
+                ? List.of()
+                : List.of(new Finding(
+                        StreamsChangelogs.reason(changelogs),
+                        "for exact results, reset the Kafka Streams application; to continue with these stores: "
+                                + StreamsChangelogs.releaseCommand(application)));
     }
 
     /** Diagnoses a queue from its description. */

@@ -5,6 +5,7 @@ import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.SettingUnit;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,7 @@ public enum DeclaredSettings {
             RetentionSettingTable.DELETIONS_PAUSED.key(),
             RetentionSettingTable.UNCONFIRMED_METADATA.key(),
             GroupSettingTable.EARLIEST_RESET.key(),
+            TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey(),
             QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key());
 
     /** Returns the settings of this kind by their keys, also those that a file may not have. */

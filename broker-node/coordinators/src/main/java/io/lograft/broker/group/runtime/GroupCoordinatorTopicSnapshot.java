@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * Gives the group coordinator the topics and partitions of one snapshot of the cluster metadata. Only leader epochs,
- * mirrors and the confirmation of the metadata come from the newest metadata, because their changes create no new instance. The list of topic names is
+ * mirrors and the confirmation of the metadata and of changelogs come from the newest metadata, because their changes create no new instance. The list of topic names is
  * built on first use; all other fields are immutable.
  */
 final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
@@ -102,6 +102,11 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     @Override
     public boolean isUnconfirmed() {
         return newest.get().isUnconfirmed();
+    }
+
+    @Override
+    public List<String> unconfirmedChangelogs(String application) {
+        return newest.get().unconfirmedChangelogs(application);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.EarliestResetPeriod;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Amount;
 import io.lograft.model.ShellCommand;
 import io.lograft.proto.v1.CopyStatus;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -212,6 +214,11 @@ final class MirrorChangeOverService {
             Predicate<String> isReset,
             EndMirrorResponse.Builder response) {
         ClusterImage image = context.image();
+        response.addAllNotes(StreamsChangelogs.notes(
+                failedOver.stream()
+                        .filter(topic -> makesApplicationWait(image, topic))
+                        .toList(),
+                here.offsets().stream().map(offset -> offset.group().name()).collect(Collectors.toSet())));
         FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
         image.mirrors()
                 .progress(request.mirror())
@@ -244,6 +251,16 @@ final class MirrorChangeOverService {
         if (response.getGroupsAtRiskCount() == FailoverGroupsAtRisk.GROUPS_MAX) {
             response.addNotes("only the first " + FailoverGroupsAtRisk.GROUPS_MAX + " groups at risk are named");
         }
+    }
+
+    /** Returns true if the topic is an unconfirmed changelog, or becomes one when it fails over. */
+    private static boolean makesApplicationWait(ClusterImage image, String name) {
+        return image.supports(Feature.UNCONFIRMED_CHANGELOGS)
+                && StreamsChangelogs.isChangelog(name)
+                && image.topic(name)
+                        .filter(topic -> StreamsChangelogs.isUnconfirmed(topic.configs())
+                                || image.mirrors().readOnlyLink(topic.id()).isPresent())
+                        .isPresent();
     }
 
     private static String rewind(String group, List<String> topics) {

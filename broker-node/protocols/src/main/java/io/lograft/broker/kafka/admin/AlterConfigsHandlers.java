@@ -61,6 +61,7 @@ public final class AlterConfigsHandlers {
             GroupSettingTable.EARLIEST_RESET.key(),
             TopicSettingTable.FLUSH_MODE.key(),
             RemoteStorageSettingTable.REMOTE_STORAGE.topicKey(),
+            TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey(),
             TopicSettingTable.READ_ONLY.topicKey());
 
     private record Resource(byte type, String name) {}

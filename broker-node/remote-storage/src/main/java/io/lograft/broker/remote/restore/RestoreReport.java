@@ -13,6 +13,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Amount;
 import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.RestorableTopic;
@@ -59,6 +60,14 @@ final class RestoreReport {
                 .addAllNotes(ofMissingSchemas(backup).stream().toList())
                 .addAllNotes(plan.notes())
                 .addAllNotes(offsets.notes());
+        if (image.supports(Feature.UNCONFIRMED_CHANGELOGS)) {
+            List<String> changelogs = plan.topics().stream()
+                    .map(topic -> topic.shape().topic().name())
+                    .filter(StreamsChangelogs::isChangelog)
+                    .toList();
+            report.addAllNotes(
+                    StreamsChangelogs.notes(changelogs, offsets.groups().keySet()));
+        }
         if (!image.supports(Feature.OFFSET_JUMPS)) {
             report.addNotes("at this cluster's metadata version, lost offsets and schema ids are used again;"
                     + " run \"lograft metadata upgrade\" before the restore to make them jump");
