@@ -316,6 +316,7 @@ final class MetadataBackupCommands {
             }
             boolean isOutdated = !conflicts.withNewerMetadata().isEmpty()
                     || !conflicts.withUnknownLogs().isEmpty();
+            Optional<String> reset = new EarliestResetRenewal(admin).beforeElections();
             int elected = 0;
             List<TopicPartition> left = new ArrayList<>();
             List<String> topics = waitingTopics(admin);
@@ -339,6 +340,7 @@ final class MetadataBackupCommands {
                                     elected, left.stream().map(Object::toString).toList()),
                             Amount.past(elected, "leader") + " elected")
                     .then(() -> {
+                        reset.ifPresent(note -> context.err().println("note: " + note));
                         if (isOutdated) {
                             context.err()
                                     .println("note: the metadata is older than the logs. Groups, queues and the"
@@ -388,12 +390,14 @@ final class MetadataBackupCommands {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             boolean wasPaused = cluster.admin().describeCluster().gaps().deletionsPaused();
+            Optional<String> reset = new EarliestResetRenewal(cluster.admin()).beforeConfirmation();
             // The broker that has answered may be behind, so the controller is asked in any case.
             cluster.admin().operations().resumeDeletions();
             record Resumed(boolean wasPaused) {}
             return CliCommandResult.of(
                     new Resumed(wasPaused),
-                    wasPaused ? "retention and all other deletions run again" : "deletions were not paused");
+                    wasPaused ? "retention and all other deletions run again" : "deletions were not paused")
+ .then(() -> reset.ifPresent(note -> context.err().println("note: " + note)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.it.clients;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.BlockingClientCall;
@@ -119,6 +120,19 @@ class SubscribePositionsTest {
         leave(stream);
 
         assertThat(committed("restored")).isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void theFirstRecordThatAGroupGetsAfterAFailoverMakesNoTransactionADuplicate() throws Exception {
+        createWithRecordAndMarker("recovered");
+        cluster.admin().deleteRecords(Map.of(new TopicPartition("recovered", 0), 1L));
+        cluster.admin()
+                .operations()
+                .alterBrokers(Map.of("auto.offset.reset.earliest.until", "2100-01-01T00:00:00Z recovered"), List.of());
+
+        transact("recovered", "", 1);
+
+        Eventually.holds(WAIT, "the transaction has committed", () -> committed("recovered") == 1);
     }
 
     private void transact(String name, String membership, long offset) throws Exception {

@@ -242,7 +242,7 @@ class FailoverAndBackTest {
         awaitAll(atWest, "old", "mirroring");
         east.kill(east.ids());
         try {
-            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("payments +0 +failed-over");
+            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("payments +0 +failed-over").contains("group release streams-count");
         } finally {
             // The load cannot end without its broker.
             east.restart(east.ids());
@@ -269,6 +269,9 @@ class FailoverAndBackTest {
         assertThat(lastOfEachKey(west.kafkaBootstrap())).hasSize(25);
         goesOn(west.kafkaBootstrap(), "billing", billing, copied);
         goesOn(west.kafkaBootstrap(), "shipping", shipping, copied);
+        assertThat(lograft(west, "group explain streams-count --seconds 0").orFail())
+                .contains("its state stores may be ahead", "group release streams-count");
+        lograft(west, "group release streams-count").orFail();
         applications.countWithStreams(west.kafkaBootstrap());
         missing = written.size() - copied.size();
     }

@@ -220,6 +220,7 @@ class LostQuorumTest {
     private void resumeWithVoters(String resume, int first, int second) {
         assertThat(operator.tries("cluster health").err()).contains("lograft metadata resume");
         operator.sees(resume, "leaders were elected");
+        operator.sees("broker config " + first, "auto.offset.reset.earliest.until +20");
         operator.sees("cluster health", "the metadata quorum has 1 of 3 voters");
         operator.runs("metadata add-voter " + first);
         operator.sees("cluster health", "2 of 3 voters.*: broker " + second + " does not vote");

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class StoredOffsetsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final String END_OF_EARLIEST_RESET = "broker config --remove auto.offset.reset.earliest.until";
     private static final Duration POLL = Duration.ofMillis(200);
 
     @RegisterExtension
@@ -60,7 +61,9 @@ class StoredOffsetsTest {
         int lostEpoch = loseTheTail();
         second.start(directory.resolve("second"), settings);
         restored.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
-        restored.runs("cluster restore --execute --from " + url);
+        assertThat(restored.runs("cluster restore --from " + url)).contains("group release billing");
+        assertThat(restored.runs("cluster restore --execute --from " + url)).contains(END_OF_EARLIEST_RESET);
+        releaseTheStreamsApplications();
 
         try (Lograft cluster = Lograft.connect(second.bootstrap());
                 Consumer consumer = cluster.consumer()) {
@@ -72,6 +75,9 @@ class StoredOffsetsTest {
                             .lines())
                     .hasSize(230);
             restored.sees("group describe billing", "lag of all: 90\\b");
+            assertThat(startOf(cluster, "newer than the point")).isZero();
+            restored.runs(END_OF_EARLIEST_RESET);
+            assertThat(startOf(cluster, "new")).isEqualTo(2 * OffsetGaps.STEP + 80);
 
             consumer.assign(ORDERS);
             consumer.seek(ORDERS, new OffsetAndMetadata(150, lostEpoch, ""));
@@ -97,12 +103,32 @@ class StoredOffsetsTest {
         }
     }
 
+    /** The backup has the group of one application, and only the changelog of the other. */
+    private void releaseTheStreamsApplications() {
+        for (String application : List.of("billing", "young")) {
+            String release = "group release " + application;
+            assertThat(restored.runs("group explain --seconds 0 " + application)).contains(release);
+            assertThat(restored.runs(release)).contains(application + "-totals-changelog");
+        }
+        assertThat(restored.runs("group release billing")).contains("does not wait");
+        assertThat(restored.tries("group release misspelled").err()).contains("UNKNOWN_GROUP");
+    }
+
+    private static long startOf(Lograft cluster, String group) {
+        try (Consumer consumer = cluster.consumer(group, ConsumerOptions.builder().offsetReset(OffsetReset.LATEST).build())) {
+            consumer.assign(ORDERS);
+            return consumer.position(ORDERS);
+        }
+    }
+
     /** Returns the leader epoch of the lost records. Their copies are not lost. */
     private int loseTheTail() {
         Operator operator = new Operator(first);
         operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         operator.runs("topic create orders -p 1 -c remote.storage.enable=true");
         operator.runs("topic create copies -p 1 -c remote.storage.enable=true");
+        operator.runs("topic create billing-totals-changelog -p 1");
+        operator.runs("topic create young-totals-changelog -p 1");
         try (Lograft cluster = Lograft.connect(first.bootstrap())) {
             write(cluster, "kept", 100);
             operator.runs("group reset-offsets billing --topic orders:0 --to-offset 90");
