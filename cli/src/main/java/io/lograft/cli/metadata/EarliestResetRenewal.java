@@ -25,14 +25,17 @@ record EarliestResetRenewal(Admin admin) {
     /** Renews it if groups wait for the operator, and returns the note on it. */
     Optional<String> beforeConfirmation() {
         ClusterDescription cluster = admin.describeCluster();
-        return setting(cluster, RetentionSettingTable.UNCONFIRMED_METADATA.key()).flatMap(_ -> renew(cluster));
+        return setting(cluster, RetentionSettingTable.UNCONFIRMED_METADATA.key())
+                .flatMap(_ -> renew(cluster));
     }
 
     /** Older voters refuse the setting, so the time that the restore has set stays. */
     private Optional<String> renew(ClusterDescription cluster) {
         String key = GroupSettingTable.EARLIEST_RESET.key();
         if (!Feature.EARLIEST_RESET.isSupportedAt(cluster.metadataVersion())) {
-            return setting(cluster, key).map(GroupSettingTable.EARLIEST_RESET::read).map(EarliestResetPeriod::note);
+            return setting(cluster, key)
+                    .map(GroupSettingTable.EARLIEST_RESET::read)
+                    .map(EarliestResetPeriod::note);
         }
         EarliestResetPeriod period = EarliestResetPeriod.from(System.currentTimeMillis());
         admin.operations().alterBrokers(Map.of(key, period.toString()), List.of());
@@ -44,7 +47,8 @@ record EarliestResetRenewal(Admin admin) {
                 .filter(broker -> !broker.isFenced())
                 .limit(1)
                 .flatMap(broker -> admin.operations().brokerSettings(broker.id()).stream())
-                .filter(setting -> setting.name().equals(key) && !setting.value().isEmpty())
+                .filter(setting ->
+                        setting.name().equals(key) && !setting.value().isEmpty())
                 .map(Operations.Setting::value)
                 .findFirst();
     }

@@ -395,9 +395,9 @@ final class MetadataBackupCommands {
             cluster.admin().operations().resumeDeletions();
             record Resumed(boolean wasPaused) {}
             return CliCommandResult.of(
-                    new Resumed(wasPaused),
-                    wasPaused ? "retention and all other deletions run again" : "deletions were not paused")
- .then(() -> reset.ifPresent(note -> context.err().println("note: " + note)));
+                            new Resumed(wasPaused),
+                            wasPaused ? "retention and all other deletions run again" : "deletions were not paused")
+                    .then(() -> reset.ifPresent(note -> context.err().println("note: " + note)));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.it.clients;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.BlockingClientCall;
@@ -20,6 +19,7 @@ import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.proto.v1.TransactRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

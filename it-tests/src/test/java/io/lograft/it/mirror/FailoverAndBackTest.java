@@ -242,7 +242,9 @@ class FailoverAndBackTest {
         awaitAll(atWest, "old", "mirroring");
         east.kill(east.ids());
         try {
-            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("payments +0 +failed-over").contains("group release streams-count");
+            assertThat(lograft(west, "mirror failover old").orFail())
+                    .containsPattern("payments +0 +failed-over")
+                    .contains("group release streams-count");
         } finally {
             // The load cannot end without its broker.
             east.restart(east.ids());

@@ -107,7 +107,8 @@ class StoredOffsetsTest {
     private void releaseTheStreamsApplications() {
         for (String application : List.of("billing", "young")) {
             String release = "group release " + application;
-            assertThat(restored.runs("group explain --seconds 0 " + application)).contains(release);
+            assertThat(restored.runs("group explain --seconds 0 " + application))
+                    .contains(release);
             assertThat(restored.runs(release)).contains(application + "-totals-changelog");
         }
         assertThat(restored.runs("group release billing")).contains("does not wait");
@@ -115,7 +116,8 @@ class StoredOffsetsTest {
     }
 
     private static long startOf(Lograft cluster, String group) {
-        try (Consumer consumer = cluster.consumer(group, ConsumerOptions.builder().offsetReset(OffsetReset.LATEST).build())) {
+        try (Consumer consumer = cluster.consumer(
+                group, ConsumerOptions.builder().offsetReset(OffsetReset.LATEST).build())) {
             consumer.assign(ORDERS);
             return consumer.position(ORDERS);
         }
