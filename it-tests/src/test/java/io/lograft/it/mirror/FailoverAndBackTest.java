@@ -28,6 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -256,7 +258,7 @@ class FailoverAndBackTest {
 
     @Test
     @Order(5)
-    void groupsAndStreamsContinueInTheWest() throws IOException {
+    void groupsAndStreamsContinueInTheWest() throws Exception {
         Map<TopicPartition, Long> ends = ends(atWest.admin().mirrors().describe("old"));
         List<Seen> written = records(east.kafkaBootstrap(), "payments");
         List<Seen> copied = records(west.kafkaBootstrap(), "payments");
@@ -271,11 +273,22 @@ class FailoverAndBackTest {
         assertThat(lastOfEachKey(west.kafkaBootstrap())).hasSize(25);
         goesOn(west.kafkaBootstrap(), "billing", billing, copied);
         goesOn(west.kafkaBootstrap(), "shipping", shipping, copied);
-        assertThat(lograft(west, "group explain streams-count --seconds 0").orFail())
-                .contains("its state stores may be ahead", "group release streams-count");
-        lograft(west, "group release streams-count").orFail();
-        applications.countWithStreams(west.kafkaBootstrap());
+        countOnceStreamsIsReleased();
         missing = written.size() - copied.size();
+    }
+
+    private void countOnceStreamsIsReleased() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> count = threads.submit(() -> {
+                applications.countWithStreams(west.kafkaBootstrap());
+                return null;
+            });
+            assertThat(lograft(west, "group explain streams-count --seconds 20").orFail())
+                    .contains("its state stores may be ahead", "group release streams-count");
+            assertThat(count).isNotDone();
+            lograft(west, "group release streams-count").orFail();
+            count.get();
+        }
     }
 
     @Test

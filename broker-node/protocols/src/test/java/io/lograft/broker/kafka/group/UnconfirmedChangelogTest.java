@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
 final class UnconfirmedChangelogTest {
     private static final String CHANGELOG = "word-count-totals-changelog";
 
+    /** The member has an old id, so its group tells it to join as a new one. */
+    private static final Errors ANSWER_OF_THE_GROUP = Errors.UNKNOWN_MEMBER_ID;
+
     private final ServedBroker broker = new ServedBroker();
 
     @BeforeEach
@@ -37,19 +40,19 @@ final class UnconfirmedChangelogTest {
     }
 
     @Test
-    void itsApplicationJoinsOnlyOnceAResetHasDeletedIt() {
+    void itsApplicationWaitsUntilAResetHasDeletedIt() {
         assertThat(join("word-count", "stream")).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
         submit(new MetadataCommand.DeleteTopic(CHANGELOG, Optional.empty()));
 
-        assertThat(join("word-count", "stream")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
+        assertThat(join("word-count", "stream")).isEqualTo(ANSWER_OF_THE_GROUP);
     }
 
     @Test
-    void otherApplicationsAndPlainConsumersJoin() {
-        assertThat(join("word-co", "stream")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
-        assertThat(join("word-count-totals", "stream")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
-        assertThat(join("word", "range")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
+    void otherApplicationsAndPlainConsumersDoNotWait() {
+        assertThat(join("word-co", "stream")).isEqualTo(ANSWER_OF_THE_GROUP);
+        assertThat(join("word-count-totals", "stream")).isEqualTo(ANSWER_OF_THE_GROUP);
+        assertThat(join("word", "range")).isEqualTo(ANSWER_OF_THE_GROUP);
     }
 
     private void submit(MetadataCommand command) {
@@ -59,6 +62,7 @@ final class UnconfirmedChangelogTest {
     private Errors join(String group, String assignor) {
         JoinGroupRequestData join = new JoinGroupRequestData()
                 .setGroupId(group)
+                .setMemberId("from before the failover")
                 .setProtocolType("consumer")
                 .setSessionTimeoutMs(10_000)
                 .setRebalanceTimeoutMs(10_000);
