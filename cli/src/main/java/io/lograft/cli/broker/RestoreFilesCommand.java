@@ -13,6 +13,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +102,8 @@ public final class RestoreFilesCommand implements Callable<Integer> {
                             + " new one. To end that once all applications have committed, run: "
                             + ShellCommand.lograft("broker config")
                                     .option("--remove", GroupSettingTable.EARLIEST_RESET.key()));
+            out.println("note: a Kafka Streams application with state stores then waits until you reset it, or run: "
+                    + StreamsChangelogs.releaseCommand("APPLICATION-ID"));
             if (raisesVersion) {
                 out.println("note: that start waits for all voters, and raises the metadata version to "
                         + Feature.COPY_RESTORES.version() + ", so no broker of an earlier version can join");

@@ -62,7 +62,8 @@ final class CopyRestoreHandler {
             TopicImage topic = image.hostedTopic(reported.getKey()).orElseThrow();
             // No client stores offsets of an internal topic, and a mirror copies the same records to the same offsets.
             if (!topic.internal() && image.mirrors().readOnlyLink(topic.id()).isEmpty()) {
-                records.add(withGaps(image, topic, reported.getValue(), restore, step.timeMs()));
+                records.add(RestoreMetadataCommandHandler.withUnconfirmedChangelog(
+                        image, withGaps(image, topic, reported.getValue(), restore, step.timeMs())));
             }
             for (int number : reported.getValue().keySet()) {
                 PartitionImage partition = topic.partitions().get(number);
@@ -74,7 +75,7 @@ final class CopyRestoreHandler {
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
     }
 
-    private static MetadataRecord withGaps(
+    private static MetadataRecord.TopicRecord withGaps(
             ClusterImage image, TopicImage topic, Map<Integer, Long> ends, CopyRestoreRecord restore, long timeMs) {
         int partitionCount = topic.partitions().size();
         return topic.withGrowth(topic.growth().resumedAt(timeMs).withGaps(partitionCount, number -> {

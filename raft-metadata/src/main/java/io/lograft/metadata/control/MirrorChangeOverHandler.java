@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
@@ -10,7 +9,6 @@ import io.lograft.metadata.command.MirrorProgress.Attempt;
 import io.lograft.metadata.command.MirrorProgress.Step;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -131,8 +129,8 @@ final class MirrorChangeOverHandler {
     }
 
     private static MetadataRecord withUnconfirmedChangelog(ClusterImage image, MetadataRecord record) {
-        return record instanceof MetadataRecord.TopicRecord topic && image.supports(Feature.UNCONFIRMED_CHANGELOGS)
-                ? topic.with(StreamsChangelogs.marked(topic.name(), topic.configs()), topic.growth())
+        return record instanceof MetadataRecord.TopicRecord topic
+                ? RestoreMetadataCommandHandler.withUnconfirmedChangelog(image, topic)
                 : record;
     }
 

@@ -45,7 +45,9 @@ public final class RestoreMetadataCommandHandler {
                 image.remote().isBeingRestored()
                         ? create(
                                 image,
-                                withUnconfirmedChangelog(image, create.topic()),
+                                create.topic()
+                                        .with(withUnconfirmedChangelog(
+                                                image, create.topic().topic())),
                                 create.topic().topic().name(),
                                 create.placementSeed(),
                                 0)
@@ -57,11 +59,11 @@ public final class RestoreMetadataCommandHandler {
         };
     }
 
-    private static DeletedTopicRecord withUnconfirmedChangelog(ClusterImage image, DeletedTopicRecord shape) {
-        TopicRecord topic = shape.topic();
+    /** Returns the topic, marked if it is one of the {@link StreamsChangelogs}. */
+    static TopicRecord withUnconfirmedChangelog(ClusterImage image, TopicRecord topic) {
         return image.supports(Feature.UNCONFIRMED_CHANGELOGS)
-                ? shape.with(topic.with(StreamsChangelogs.marked(topic.name(), topic.configs()), topic.growth()))
-                : shape;
+                ? topic.with(StreamsChangelogs.marked(topic.name(), topic.configs()), topic.growth())
+                : topic;
     }
 
     /**

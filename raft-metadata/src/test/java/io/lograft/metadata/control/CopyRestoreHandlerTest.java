@@ -51,6 +51,17 @@ final class CopyRestoreHandlerTest {
     }
 
     @Test
+    void aKafkaStreamsApplicationWaits() {
+        PartitionId changelog = world.topic("count-totals-changelog", 1, 3, Map.of());
+        image = world.image();
+
+        LostReplica log = new LostReplica(changelog, LostReplica.Cause.RESTART, 0, 100);
+        apply(new MetadataCommand.RestoreFromStorage(new RestoreStep.SkipLost(1, image.index(), NOW_MS, List.of(log))));
+
+        assertThat(image.unconfirmedChangelogs("count")).containsExactly("count-totals-changelog");
+    }
+
+    @Test
     void theGapBeginsAtTheLongestLogInAnyOrderOfReports() {
         report(1, 0);
         MetadataRecord.CopyRestoreRecord begun = image.remote().copyRestore();
