@@ -126,7 +126,13 @@ final class AdminProtoConverter {
                                         .filter(ms -> ms > 0)
                                         .map(Instant::ofEpochMilli),
                                 hold.getDescription()))
-                        .toList());
+                        .toList(),
+                Optional.of(state.getCompaction())
+                        .filter(done -> state.hasCompaction())
+                        .map(done -> new TopicDescription.Compaction(
+                                done.getCleanedTo(),
+                                done.getTombstonesGoneBelow(),
+                                Duration.ofMillis(done.getDeleteRetentionMs()))));
     }
 
     static ClusterDescription cluster(DescribeClusterResponse cluster) {

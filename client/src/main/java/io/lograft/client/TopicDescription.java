@@ -3,6 +3,7 @@ package io.lograft.client;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +203,7 @@ public record TopicDescription(
      * @param remote empty unless the partition uses remote storage
      * @param gaps the offsets that were skipped after a restore or a failover
      * @param holds what delays the deletion of records
+     * @param compaction empty if the log was never compacted, or the broker is older than 0.9.0
      */
     public record Log(
             long logStart,
@@ -211,7 +213,21 @@ public record TopicDescription(
             long lastStableOffset,
             Optional<Remote> remote,
             OffsetGaps gaps,
-            List<Hold> holds) {
+            List<Hold> holds,
+            Optional<Compaction> compaction) {
+        /** Creates the state of a log that was never compacted. */
+        public Log(
+                long logStart,
+                long highWatermark,
+                long logEnd,
+                long sizeBytes,
+                long lastStableOffset,
+                Optional<Remote> remote,
+                OffsetGaps gaps,
+                List<Hold> holds) {
+            this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, remote, gaps, holds, Optional.empty());
+        }
+
         /** Creates the state of a log whose deletions nothing delays. */
         public Log(
                 long logStart,
@@ -245,6 +261,19 @@ public record TopicDescription(
             this(logStart, highWatermark, logEnd, sizeBytes, highWatermark);
         }
     }
+
+    /**
+     * What compaction may have removed from the leader's log.
+     *
+     * <pre>{@code
+     * boolean mayMissDeletions = log.compaction().filter(done -> position < done.tombstonesGoneBelow()).isPresent();
+     * }</pre>
+     *
+     * @param cleanedTo records below this offset may have been removed for newer ones of their keys
+     * @param tombstonesGoneBelow tombstones below this offset may have been removed
+     * @param deleteRetention how long a tombstone stays after the older records of its key are gone
+     */
+    public record Compaction(long cleanedTo, long tombstonesGoneBelow, Duration deleteRetention) {}
 
     /**
      * One reason for which a partition keeps records that retention or compaction would delete.

@@ -290,11 +290,13 @@ final class IcebergTableWriterTask implements Runnable {
                 hasCaughtUp = false;
             }
             core.reached(source.marks());
+            boolean hasRead = round.sizeBytes() > 0 || !source.marks().equals(proven);
             if (source.lacksMemory()) {
                 source.close();
             }
             Optional<TableSourceTopicState> afterReading =
-                    round.sizeBytes() == 0 ? Optional.of(topicState) : source.describeIfPresent();
+                    hasRead ? source.describeIfPresent() : Optional.of(topicState);
+            afterReading.ifPresent(state -> core.compacted(state.compaction()));
             Optional<TableCommitOffsets> commit = core.end(afterReading.map(TableSourceTopicState::origin));
             if (commit.isPresent()) {
                 commit(catalog, afterReading.orElse(topicState), commit.get(), round);

@@ -12,6 +12,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
+import io.lograft.table.commit.TableSourceCompaction;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
 import io.lograft.table.commit.TableSourceTopicState;
@@ -70,9 +71,20 @@ final class TableSourceTopicReader implements AutoCloseable {
             throw new LograftException(
                     ErrorCode.UNAVAILABLE, "the broker is starting, and does not know its cluster yet");
         }
+        long nowMs = System.currentTimeMillis();
         TopicDescription described = cluster.admin().describeTopic(topic);
         Map<Integer, TableSourceTopicState.Log> logs = new HashMap<>();
+        Map<Integer, TableSourceCompaction.Log> compacted = new HashMap<>();
         for (TopicDescription.Partition partition : described.partitions()) {
+            partition
+                    .log()
+                    .flatMap(TopicDescription.Log::compaction)
+                    .ifPresent(done -> compacted.put(
+                            partition.number(),
+                            new TableSourceCompaction.Log(
+                                    done.cleanedTo(),
+                                    done.tombstonesGoneBelow(),
+                                    done.deleteRetention().toMillis())));
             partition
                     .log()
                     .ifPresent(log -> logs.put(
@@ -87,7 +99,8 @@ final class TableSourceTopicReader implements AutoCloseable {
         return new TableSourceTopicState(
                 new TableSourceTopicId(clusterId, described.id().toString()),
                 described.partitions().size(),
-                logs);
+                logs,
+                new TableSourceCompaction(nowMs, compacted));
     }
 
     /** Returns empty if the topic does not exist. */

@@ -143,7 +143,8 @@ final class IcebergTableRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-gap",
-            description = "Continue if retention has deleted records that a table lacks, and note them in the table.")
+            description =
+                    "Continue if the topic has lost records or tombstones that a table lacks, and note that in the table.")
     private boolean acceptsGaps;
 
     @Option(

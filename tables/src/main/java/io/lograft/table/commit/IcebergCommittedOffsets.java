@@ -32,6 +32,7 @@ import java.util.TreeMap;
  * @param highestEpoch the highest leader epoch that the marks of this topic have had, or -1. A mark loses its epoch when
  *     it skips deleted records. It is stored unless a mark still has it
  * @param upsert empty if the table has a row for each record
+ * @param compaction is stored only for a topic that has been compacted
  */
 public record IcebergCommittedOffsets(
         TableSourceTopicId origin,
@@ -40,7 +41,8 @@ public record IcebergCommittedOffsets(
         Map<String, Map<Integer, TableSourceOffset>> former,
         int epochBase,
         int highestEpoch,
-        Optional<UpsertTableState> upsert) {
+        Optional<UpsertTableState> upsert,
+        TableCompactionState compaction) {
     private static final int APPEND_VERSION = 2;
     private static final int UPSERT_VERSION = 3;
     private static final int FORMER_MAX = 20;
@@ -53,7 +55,7 @@ public record IcebergCommittedOffsets(
 
     /** Creates the position of a table that has had only one source topic. */
     public IcebergCommittedOffsets(TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
-        this(origin, marks, errorRows, Map.of(), 0, -1, Optional.empty());
+        this(origin, marks, errorRows, Map.of(), 0, -1, Optional.empty(), TableCompactionState.NONE);
     }
 
     static int highestEpochOf(Map<Integer, TableSourceOffset> marks) {
@@ -72,7 +74,8 @@ public record IcebergCommittedOffsets(
             left.pollFirstEntry();
         }
         int highest = next.topicId().equals(origin.topicId()) ? highestEpoch : -1;
-        return new IcebergCommittedOffsets(next, nextMarks, errorRows, left, epochOfRow(next, 0), highest, upsert);
+        return new IcebergCommittedOffsets(
+                next, nextMarks, errorRows, left, epochOfRow(next, 0), highest, upsert, compaction);
     }
 
     /** Returns the {@code _epoch} of a record of this topic, or of another one that the table is adopting. */
@@ -102,12 +105,17 @@ public record IcebergCommittedOffsets(
     }
 
     public IcebergCommittedOffsets plusErrorRows(long count) {
-        return new IcebergCommittedOffsets(origin, marks, errorRows + count, former, epochBase, highestEpoch, upsert);
+        return new IcebergCommittedOffsets(
+                origin, marks, errorRows + count, former, epochBase, highestEpoch, upsert, compaction);
     }
 
     IcebergCommittedOffsets with(UpsertTableState state) {
         return new IcebergCommittedOffsets(
-                origin, marks, errorRows, former, epochBase, highestEpoch, Optional.of(state));
+                origin, marks, errorRows, former, epochBase, highestEpoch, Optional.of(state), compaction);
+    }
+
+    IcebergCommittedOffsets with(TableCompactionState state) {
+        return new IcebergCommittedOffsets(origin, marks, errorRows, former, epochBase, highestEpoch, upsert, state);
     }
 
     public String encoded() {
@@ -129,6 +137,9 @@ public record IcebergCommittedOffsets(
             json.addProperty("highestEpoch", highestEpoch);
         }
         upsert.ifPresent(state -> json.add("upsert", state.encoded()));
+        if (!compaction.equals(TableCompactionState.NONE)) {
+            json.add("compaction", compaction.encoded());
+        }
         return json.toString();
     }
 
@@ -163,7 +174,10 @@ public record IcebergCommittedOffsets(
                 former,
                 json.has("epochBase") ? json.get("epochBase").getAsInt() : 0,
                 json.has("highestEpoch") ? json.get("highestEpoch").getAsInt() : -1,
-                Optional.ofNullable(json.getAsJsonObject("upsert")).map(UpsertTableState::decode));
+                Optional.ofNullable(json.getAsJsonObject("upsert")).map(UpsertTableState::decode),
+                json.has("compaction")
+                        ? TableCompactionState.decode(json.getAsJsonObject("compaction"))
+                        : TableCompactionState.NONE);
     }
 
     private static Map<Integer, TableSourceOffset> decodeMarks(JsonElement offsets) {

@@ -41,6 +41,12 @@ public final class TableCommitCore {
 
     private IcebergCommittedOffsets stored;
     private TableSourceTopicId origin;
+    private TableSourceTopicState topicAtStart;
+    private TableCompactionCheck compaction;
+
+    /** The round may have missed a tombstone, so it commits nothing, and the next one stops. */
+    private boolean isOvertaken;
+
     private final Map<Integer, TableSourceOffset> marks = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -56,6 +62,8 @@ public final class TableCommitCore {
     public Start begin(IcebergCommittedOffsets position, TableSourceTopicState topic) {
         stored = position;
         origin = topic.origin();
+        topicAtStart = topic;
+        isOvertaken = false;
         marks.clear();
         notes.clear();
         divergences.clear();
@@ -83,12 +91,32 @@ public final class TableCommitCore {
         }
         List<String> missing = skipDeletedRecords(topic);
         if (!missing.isEmpty() && !acceptsGaps) {
-            return new Stop("the topic has deleted records that the table lacks: "
-                    + missing.stream().limit(3).collect(Collectors.joining(", "))
-                    + (missing.size() > 3 ? " and more" : "") + "; --accept-gap continues without them");
+            return new Stop("the topic has deleted records that the table lacks: " + some(missing)
+                    + "; --accept-gap continues without them");
         }
         missing.forEach(range -> notes.add("skipped " + range + ", which the topic had deleted"));
-        return new ReadFrom(Map.copyOf(marks));
+        compaction = new TableCompactionCheck(stored, marks, topic.compaction(), false);
+        Optional<Stop> stop = checkCompaction(topic.compaction());
+        return stop.isPresent() ? stop.get() : new ReadFrom(Map.copyOf(marks));
+    }
+
+    /** Notes what compaction has removed ahead of the table, unless the table must stop for it. */
+    private Optional<Stop> checkCompaction(TableSourceCompaction now) {
+        List<String> gaps = compaction.newGaps(now);
+        boolean hasUpserts = stored.upsert().isPresent();
+        if (hasUpserts && !gaps.isEmpty() && !acceptsGaps) {
+            return Optional.of(new Stop("the table was behind for longer than delete.retention.ms, and compaction may"
+                    + " have removed tombstones among " + some(gaps)
+                    + ", so it may keep deleted rows; write a new table"
+                    + " with --table or --to, or give --accept-gap to keep those rows"));
+        }
+        gaps.forEach(range -> notes.add("compaction may have removed " + (hasUpserts ? "tombstones" : "records")
+                + " among " + range + " before the table had them"));
+        return Optional.empty();
+    }
+
+    private static String some(List<String> ranges) {
+        return ranges.stream().limit(3).collect(Collectors.joining(", ")) + (ranges.size() > 3 ? " and more" : "");
     }
 
     private boolean adopt() {
@@ -168,6 +196,7 @@ public final class TableCommitCore {
             return waitForLeader(topic);
         }
         topic.logs().forEach((partition, log) -> marks.put(partition, TableSourceOffset.at(log.start())));
+        compaction = new TableCompactionCheck(stored, marks, topic.compaction(), true);
         return new ReadFrom(Map.copyOf(marks));
     }
 
@@ -221,6 +250,14 @@ public final class TableCommitCore {
     }
 
     /**
+     * Takes the topic's state from after the reading, because compaction may have overtaken the round. Call it before
+     * {@link #end}.
+     */
+    public void compacted(TableSourceCompaction now) {
+        isOvertaken = checkCompaction(now).isPresent();
+    }
+
+    /**
      * Ends the round, and returns what to commit with its rows. Empty if nothing has changed, or if the rows must be
      * dropped.
      *
@@ -229,8 +266,9 @@ public final class TableCommitCore {
     public Optional<TableCommitOffsets> end(Optional<TableSourceTopicId> originNow) {
         IcebergCommittedOffsets next = stored.movedTo(origin, marks);
         boolean mayBeForeign = !originNow.orElse(origin).equals(origin);
-        return next.equals(stored) || mayBeForeign
+        return next.equals(stored) || mayBeForeign || isOvertaken
                 ? Optional.empty()
-                : Optional.of(new TableCommitOffsets(stored, next, List.copyOf(notes)));
+                : Optional.of(new TableCommitOffsets(
+                        stored, next.with(compaction.stateAt(marks, topicAtStart)), List.copyOf(notes)));
     }
 }

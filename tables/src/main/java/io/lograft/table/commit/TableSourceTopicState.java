@@ -12,7 +12,13 @@ import java.util.stream.IntStream;
  *
  * @param logs the log offsets by partition number, for the partitions whose leaders have responded
  */
-public record TableSourceTopicState(TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs) {
+public record TableSourceTopicState(
+        TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs, TableSourceCompaction compaction) {
+    /** Creates the state of a topic that was never compacted. */
+    public TableSourceTopicState(TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs) {
+        this(origin, partitionCount, logs, TableSourceCompaction.NONE);
+    }
+
     /**
      * A partition's log.
      *
@@ -32,7 +38,7 @@ public record TableSourceTopicState(TableSourceTopicId origin, int partitionCoun
         Map<Integer, Log> ended = new HashMap<>(logs);
         ended.replaceAll(
                 (partition, log) -> new Log(log.start(), log.highWatermark(), log.gaps(), log.lastUncleanEpoch()));
-        return new TableSourceTopicState(origin, partitionCount, ended);
+        return new TableSourceTopicState(origin, partitionCount, ended, compaction);
     }
 
     /** Returns true if a partition has had records before these positions, or before its start. */

@@ -66,7 +66,8 @@ class TableCommitCoreTest {
                         Map.of("u", Map.of(0, TableSourceOffset.at(9))),
                         0,
                         -1,
-                        Optional.empty()));
+                        Optional.empty(),
+                        TableCompactionState.NONE));
     }
 
     @Test
@@ -219,7 +220,14 @@ class TableCommitCoreTest {
         Map<Integer, TableSourceOffset> marks =
                 Map.of(0, new TableSourceOffset(after + 2, 50), 1, new TableSourceOffset(150, 50));
         IcebergCommittedOffsets stored = new IcebergCommittedOffsets(
-                new TableSourceTopicId("c", "recreated"), Map.of(), 0, Map.of("t", marks), 0, -1, Optional.empty());
+                new TableSourceTopicId("c", "recreated"),
+                Map.of(),
+                0,
+                Map.of("t", marks),
+                0,
+                -1,
+                Optional.empty(),
+                TableCompactionState.NONE);
         TableSourceTopicState.Log jumped =
                 new TableSourceTopicState.Log(0, after + 5, new OffsetGaps(List.of(100L, after)), uncleanEpoch);
         TableSourceTopicState topic =

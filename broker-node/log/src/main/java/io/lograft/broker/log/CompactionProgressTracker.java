@@ -16,7 +16,9 @@ import java.util.Optional;
 final class CompactionProgressTracker {
     private final PartitionFiles files;
     private final TombstoneHold hold = new TombstoneHold();
-    private CompactionCheckpoint checkpoint;
+    /** Any thread may read it. */
+    private volatile CompactionCheckpoint checkpoint;
+
     private long nextHorizonMs;
     private long truncationsBefore;
     private long markersGoneBelow;

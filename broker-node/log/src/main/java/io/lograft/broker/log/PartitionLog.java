@@ -445,6 +445,11 @@ public final class PartitionLog {
         return contents.config().isOfCoordinator();
     }
 
+    /** Returns {@code delete.retention.ms}. */
+    public long tombstoneMs() {
+        return contents.config().cleanup().compaction().tombstoneMs();
+    }
+
     /** Returns {@code segment.ms}. */
     public long segmentMs() {
         return contents.config().segmentAge().toMillis();
@@ -542,7 +547,7 @@ public final class PartitionLog {
         return peerCompaction;
     }
 
-    /** How far compactions have come, and which tombstones may be gone. */
+    /** How far compactions have come, and which tombstones may be gone. Safe on any thread. */
     public CompactionCheckpoint compactionCheckpoint() {
         return maintenance.compactionCheckpoint();
     }

@@ -29,7 +29,9 @@ final class PartitionLogState {
     private final LogTailCache tail;
     private final DamagedRangeTracker damage;
     private final AppendTimeTracker appendTimes;
-    private LogConfig config;
+    /** Any thread may read it. */
+    private volatile LogConfig config;
+
     private LogView.Sealed sealed;
     /** Whether closed segments have newer times than their views. The next roll renews the views. */
     private boolean hasOutdatedViews;

@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -34,6 +35,9 @@ public final class LocalReplicaDescriber {
 
     /** The end offset and size of a partition's data in remote storage, and the start offset of its local log. */
     public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
+
+    /** What compaction may have removed from a log, as in its {@link CompactionCheckpoint}. */
+    public record Compacted(long cleanedTo, long tombstonesGoneBelow, long tombstoneMs) {}
 
     /** A {@link DeletionHold} as clients see it. */
     public record Hold(String reason, long fromOffset, long untilMs, String description) {}
@@ -86,6 +90,17 @@ public final class LocalReplicaDescriber {
             return remote.hasManifest()
                     ? Optional.of(new Uploaded(localStart, remote.endOffset(), remote.sizeBytes()))
                     : Optional.empty();
+        });
+    }
+
+    /** Returns empty if there is no local replica, or if it was never compacted. */
+    public Optional<Compacted> compacted(PartitionId id) {
+        return partitions.find(id).map(ReplicaRuntime::log).flatMap(log -> {
+            CompactionCheckpoint checkpoint = log.compactionCheckpoint();
+            return checkpoint.equals(CompactionCheckpoint.NOTHING)
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Compacted(checkpoint.cleanedTo(), checkpoint.tombstonesGoneBelow(), log.tombstoneMs()));
         });
     }
 

@@ -124,6 +124,11 @@ public final class GrpcListOffsetsHandler implements LocalPartitionOffsetLookup 
                 .ifPresent(remote -> state.setLocalStartOffset(remote.localStartOffset())
                         .setRemoteEndOffset(remote.endOffset())
                         .setRemoteBytes(remote.sizeBytes()));
+        replicas.compacted(id)
+                .ifPresent(compacted -> state.getCompactionBuilder()
+                        .setCleanedTo(compacted.cleanedTo())
+                        .setTombstonesGoneBelow(compacted.tombstonesGoneBelow())
+                        .setDeleteRetentionMs(compacted.tombstoneMs()));
         replicas.deletionHolds(id)
                 .forEach(hold -> state.addHoldsBuilder()
                         .setReason(hold.reason())
