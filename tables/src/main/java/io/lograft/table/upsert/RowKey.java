@@ -31,8 +31,10 @@ import org.apache.iceberg.util.ByteBuffers;
  *
  * @param form the names and types of the fields, such as {@code (id number, region text)}. Only keys of one form can be
  *     compared
+ * @param hasSortedJson true if JSON in the key has an object with several properties
  */
-public record RowKey(ByteBuffer bytes, String form) {
+public record RowKey(ByteBuffer bytes, String form, boolean hasSortedJson) {
+    private static final String SORTED_JSON = "sorted JSON";
     static final String NO_SCHEMA = "bytes without a schema";
 
     // Each value begins with one of these.
@@ -49,14 +51,20 @@ public record RowKey(ByteBuffer bytes, String form) {
 
     /** Returns the key of a record whose key has no schema. */
     public static RowKey ofBytes(byte[] key) {
-        return new RowKey(ByteBuffer.wrap(key), NO_SCHEMA);
+        return new RowKey(ByteBuffer.wrap(key), NO_SCHEMA, false);
     }
 
     /** Throws if a field of the key does not fit its schema. */
     public static RowKey of(DecodedTableRow key) throws InvalidRecordException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        write(key.shape(), key.value(), out);
-        return new RowKey(ByteBuffer.wrap(out.toByteArray()), formOf(key.shape()));
+        SortedJson json = new SortedJson();
+        write(key.shape(), key.value(), json, out);
+        return new RowKey(ByteBuffer.wrap(out.toByteArray()), formOf(key.shape()), json.hasSorted());
+    }
+
+    /** Returns the form that Lograft 0.8.0 has stored. It did not sort the properties of JSON. */
+    String unsortedForm() {
+        return form.replace(SORTED_JSON, "JSON");
     }
 
     private static String formOf(TableValueType shape) {
@@ -69,7 +77,7 @@ public record RowKey(ByteBuffer bytes, String form) {
                     default -> scalar.type().typeId().name().toLowerCase(Locale.ROOT);
                 };
             case TableValueType.Declared declared -> formOf(declared.type());
-            case TableValueType.AsJson json -> "JSON";
+            case TableValueType.AsJson json -> SORTED_JSON;
             case TableValueType.Struct struct ->
                 indexesByName(struct).stream()
                         .map(struct.fields()::get)
@@ -87,7 +95,7 @@ public record RowKey(ByteBuffer bytes, String form) {
                 .toList();
     }
 
-    private static void write(TableValueType shape, Object value, ByteArrayOutputStream out)
+    private static void write(TableValueType shape, Object value, SortedJson json, ByteArrayOutputStream out)
             throws InvalidRecordException {
         if (value instanceof FlawedValue flawed) {
             throw new InvalidRecordException("its key does not fit its schema: " + flawed.reason());
@@ -97,18 +105,19 @@ public record RowKey(ByteBuffer bytes, String form) {
             return;
         }
         switch (shape) {
-            case TableValueType.Scalar _, TableValueType.AsJson _ -> writeScalar(value, out);
-            case TableValueType.Declared declared -> writeDeclared(declared, value, out);
+            case TableValueType.Scalar _ -> writeScalar(value, out);
+            case TableValueType.AsJson _ -> writeText(json.sort((String) value), out);
+            case TableValueType.Declared declared -> writeDeclared(declared, value, json, out);
             case TableValueType.Struct struct -> {
                 out.write(PARTS);
                 for (int index : indexesByName(struct)) {
-                    write(struct.fields().get(index).shape(), ((Object[]) value)[index], out);
+                    write(struct.fields().get(index).shape(), ((Object[]) value)[index], json, out);
                 }
             }
             case TableValueType.ListOf list -> {
                 out.write(PARTS);
                 for (Object element : (List<?>) value) {
-                    write(list.element(), element, out);
+                    write(list.element(), element, json, out);
                 }
                 out.write(END);
             }
@@ -117,8 +126,8 @@ public record RowKey(ByteBuffer bytes, String form) {
                 entries.sort(Comparator.comparing(entry -> entry.getKey().toString()));
                 out.write(PARTS);
                 for (Map.Entry<?, ?> entry : entries) {
-                    write(map.key(), entry.getKey(), out);
-                    write(map.value(), entry.getValue(), out);
+                    write(map.key(), entry.getKey(), json, out);
+                    write(map.value(), entry.getValue(), json, out);
                 }
                 out.write(END);
             }
@@ -126,12 +135,13 @@ public record RowKey(ByteBuffer bytes, String form) {
     }
 
     /** A column may round a value or refuse it, but two keys that differ must stay apart. */
-    private static void writeDeclared(TableValueType.Declared declared, Object value, ByteArrayOutputStream out)
+    private static void writeDeclared(
+            TableValueType.Declared declared, Object value, SortedJson json, ByteArrayOutputStream out)
             throws InvalidRecordException {
         Object typed = declared.toType().apply(value);
         if (typed instanceof FlawedValue) {
             out.write(PARTS);
-            write(declared.plain(), value, out);
+            write(declared.plain(), value, json, out);
         } else {
             writeScalar(typed, out);
         }

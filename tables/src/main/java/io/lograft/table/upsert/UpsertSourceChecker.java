@@ -34,7 +34,13 @@ public final class UpsertSourceChecker {
      * @param typeName the full name of the key's type; empty if its format has none
      */
     public void checkKey(RowKey key, String typeName) throws InvalidRecordException {
-        String form = shortened(key.form());
+        boolean hasUnsortedKeys =
+                !key.unsortedForm().equals(key.form()) && keyForm.equals(shortened(key.unsortedForm()));
+        if (hasUnsortedKeys && key.hasSortedJson()) {
+            throw new InvalidRecordException("its key has several properties in JSON text, which the table's earlier"
+                    + " keys may have in another order; write a new table with --table or --to");
+        }
+        String form = hasUnsortedKeys ? keyForm : shortened(key.form());
         String type = shortened(typeName.substring(typeName.lastIndexOf('.') + 1));
         if (differ(keyForm, form) && !hasKeysWithSchema()) {
             throw InvalidRecordException.ofWrongOption(

@@ -36,7 +36,7 @@ class RowKeyTest {
     @MethodSource("storedForms")
     void theStoredFormIsFixed(TableValueType shape, Object value, String form, String hex) throws IOException {
         assertThat(keyOf(shape, value))
-                .isEqualTo(new RowKey(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), form));
+                .isEqualTo(new RowKey(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), form, false));
     }
 
     static Stream<Arguments> storedForms() {
