@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.protobuf.ProtobufFieldParameters;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import io.lograft.table.column.FlawedValue;
 import io.lograft.table.column.TableRowCellLimiter;

@@ -3,12 +3,14 @@ package io.lograft.broker.schema.format.avro;
 import io.lograft.broker.schema.format.SchemaComparisonCache;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
+import io.lograft.broker.schema.format.ValueMeaning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
@@ -73,7 +75,15 @@ final class AvroCompatibility {
         SchemaCompatibilityIssues closest = SchemaCompatibilityIssues.refusal(
                 "may be " + writer.getName() + " in " + comparison.writer() + ", but not in " + comparison.reader(),
                 comparison.fixFor("add that type to the union", "leave that type out"));
-        for (Schema branch : candidates(union, writer)) {
+        List<Schema> candidates = candidates(union, writer);
+        // Avro takes the branch of the same type, even if another one could read the value too.
+        Optional<Schema> same = candidates.stream()
+                .filter(branch -> !isNamed(branch) && branch.getType() == writer.getType())
+                .findFirst();
+        if (same.isPresent()) {
+            return pairs.compare(same.get(), writer);
+        }
+        for (Schema branch : candidates) {
             SchemaCompatibilityIssues found = pairs.compare(branch, writer);
             if (found.isCompatible()) {
                 return found;
@@ -175,18 +185,26 @@ final class AvroCompatibility {
     }
 
     private SchemaCompatibilityIssues logicalTypes(Schema reader, Schema writer) {
-        String read = logicalType(reader);
-        String written = logicalType(writer);
-        return read.isEmpty() || written.isEmpty() || read.equals(written)
-                ? SchemaCompatibilityIssues.NONE
-                : SchemaCompatibilityIssues.warning(
-                        "is " + comparison.contrast(read, written) + ", so its values will be misread");
+        return ValueMeaning.compare(meaningOf(reader, writer), meaningOf(writer, reader), comparison);
     }
 
-    private static String logicalType(Schema schema) {
-        String name = Objects.requireNonNullElse(schema.getProp("logicalType"), "");
-        return name.equals("decimal")
-                ? "a decimal of scale " + Objects.requireNonNullElse(schema.getObjectProp("scale"), 0)
-                : name;
+    /** Avro reads bytes as a string and the reverse, but the bytes of a decimal are no text. */
+    private static Optional<ValueMeaning> meaningOf(Schema schema, Schema other) {
+        return schema.getType() == Schema.Type.STRING
+                        && meaningOf(other).filter(ValueMeaning::isDecimal).isPresent()
+                ? Optional.of(new ValueMeaning("a string"))
+                : meaningOf(schema);
+    }
+
+    private static Optional<ValueMeaning> meaningOf(Schema schema) {
+        Object scale = Objects.requireNonNullElse(schema.getObjectProp("scale"), 0);
+        Object connectScale = schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters
+                        && parameters.containsKey("scale")
+                ? parameters.get("scale")
+                : scale;
+        return Optional.ofNullable(schema.getProp("logicalType"))
+                .map(name -> ValueMeaning.ofLogicalType(name, scale))
+                .or(() -> Optional.ofNullable(schema.getProp("connect.name"))
+                        .flatMap(name -> ValueMeaning.ofConnectType(name, connectScale)));
     }
 }

@@ -110,6 +110,8 @@ public final class JsonSchema extends ParsedSchema {
 
     @Override
     protected SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison) {
-        return JsonSchemaCompatibility.of(documents, ((JsonSchema) writer).documents, comparison);
+        BundledJsonSchema written = ((JsonSchema) writer).documents;
+        return JsonSchemaCompatibility.of(documents, written, comparison)
+                .and(new JsonSchemaMeanings(documents, written, comparison).compare());
     }
 }

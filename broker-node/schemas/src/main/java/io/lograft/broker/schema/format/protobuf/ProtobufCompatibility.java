@@ -1,15 +1,19 @@
 package io.lograft.broker.schema.format.protobuf;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.lograft.broker.schema.format.SchemaComparisonCache;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
+import io.lograft.broker.schema.format.ValueMeaning;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -19,16 +23,29 @@ import java.util.stream.Collectors;
 final class ProtobufCompatibility {
     private static final String NEW_FIELD = "keep it as it was, and add a field with a new number";
 
+    private final ProtobufFieldParameters readParameters;
+    private final ProtobufFieldParameters writtenParameters;
     private final SchemaComparisonContext comparison;
     private final SchemaComparisonCache<Descriptor> pairs;
+    private final SchemaComparisonCache<EnumDescriptor> enums;
 
-    private ProtobufCompatibility(SchemaComparisonContext comparison) {
+    private ProtobufCompatibility(
+            ProtobufFieldParameters readParameters,
+            ProtobufFieldParameters writtenParameters,
+            SchemaComparisonContext comparison) {
+        this.readParameters = readParameters;
+        this.writtenParameters = writtenParameters;
         this.comparison = comparison;
         this.pairs = new SchemaComparisonCache<>(comparison, this::messages);
+        this.enums = new SchemaComparisonCache<>(comparison, this::values);
     }
 
     static SchemaCompatibilityIssues of(
-            FileDescriptor reader, FileDescriptor writer, SchemaComparisonContext comparison) {
+            FileDescriptor reader,
+            FileDescriptor writer,
+            ProtobufFieldParameters readParameters,
+            ProtobufFieldParameters writtenParameters,
+            SchemaComparisonContext comparison) {
         if (!reader.getPackage().equals(writer.getPackage())) {
             return SchemaCompatibilityIssues.refusal(
                     "has the package "
@@ -37,7 +54,7 @@ final class ProtobufCompatibility {
         }
         Map<String, Descriptor> known =
                 ProtoFileLinker.messages(reader).collect(Collectors.toMap(Descriptor::getFullName, type -> type));
-        ProtobufCompatibility rules = new ProtobufCompatibility(comparison);
+        ProtobufCompatibility rules = new ProtobufCompatibility(readParameters, writtenParameters, comparison);
         return ProtoFileLinker.messages(writer)
                 .filter(type -> !type.getOptions().getMapEntry())
                 .map(type -> known.containsKey(type.getFullName())
@@ -60,8 +77,9 @@ final class ProtobufCompatibility {
         for (FieldDescriptor read : reader.getFields()) {
             comparison.step();
             FieldDescriptor written = writer.findFieldByNumber(read.getNumber());
-            SchemaCompatibilityIssues ofField =
-                    written == null ? alone(read, comparison.reader()) : fields(read, written);
+            SchemaCompatibilityIssues ofField = written == null
+                    ? alone(read, comparison.reader())
+                    : fields(read, written).and(meanings(read, written));
             found = found.and(ofField.within(read.getName()));
         }
         for (FieldDescriptor written : writer.getFields()) {
@@ -103,6 +121,52 @@ final class ProtobufCompatibility {
             case STRING, BYTE_STRING -> SchemaCompatibilityIssues.NONE;
             default -> labels(reader, writer);
         };
+    }
+
+    /** A name may change, and so may a number. But a name that has moved shows that a number has another meaning now. */
+    private SchemaCompatibilityIssues meanings(FieldDescriptor reader, FieldDescriptor writer) {
+        boolean hasMoved = !reader.getName().equals(writer.getName())
+                && (reader.getContainingType().findFieldByName(writer.getName()) != null
+                        || writer.getContainingType().findFieldByName(reader.getName()) != null);
+        if (hasMoved) {
+            return renumbered(reader.getNumber(), reader.getName(), writer.getName());
+        }
+        if (reader.getType() == FieldDescriptor.Type.ENUM && writer.getType() == FieldDescriptor.Type.ENUM) {
+            return enums.compare(reader.getEnumType(), writer.getEnumType());
+        }
+        // Each value of Confluent's message for decimals has its own scale.
+        return reader.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? SchemaCompatibilityIssues.NONE
+                : ValueMeaning.compare(
+                        meaningOf(readParameters.of(reader)), meaningOf(writtenParameters.of(writer)), comparison);
+    }
+
+    private static Optional<ValueMeaning> meaningOf(Map<String, String> parameters) {
+        return ValueMeaning.ofConnectType(
+                parameters.getOrDefault("connect.name", ""), parameters.getOrDefault("scale", "0"));
+    }
+
+    private SchemaCompatibilityIssues values(EnumDescriptor reader, EnumDescriptor writer) {
+        for (EnumValueDescriptor written : writer.getValues()) {
+            comparison.step();
+            EnumValueDescriptor read = reader.findValueByNumber(written.getNumber());
+            if (read != null && (hasOtherNumberIn(reader, written) || hasOtherNumberIn(writer, read))) {
+                return renumbered(written.getNumber(), read.getName(), written.getName());
+            }
+        }
+        return SchemaCompatibilityIssues.NONE;
+    }
+
+    private static boolean hasOtherNumberIn(EnumDescriptor type, EnumValueDescriptor value) {
+        EnumValueDescriptor namesake = type.findValueByName(value.getName());
+        return namesake != null && namesake.getNumber() != value.getNumber();
+    }
+
+    private SchemaCompatibilityIssues renumbered(int number, String read, String written) {
+        return SchemaCompatibilityIssues.refusal(
+                "has the number " + number + " for " + comparison.contrast(read, written)
+                        + ", so its values would be misread",
+                "keep the number of each name");
     }
 
     /** Types of one encoding read each other's values. */

@@ -198,6 +198,17 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
 
     @Override
     protected SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison) {
-        return ProtobufCompatibility.of(file, ((ProtobufSchema) writer).file, comparison);
+        ProtobufSchema written = (ProtobufSchema) writer;
+        try {
+            return ProtobufCompatibility.of(
+                    file,
+                    written.file,
+                    new ProtobufFieldParameters(this),
+                    new ProtobufFieldParameters(written),
+                    comparison);
+        } catch (IOException unreadable) {
+            return SchemaCompatibilityIssues.refusal(
+                    "cannot be compared, because an option confluent.field_meta is malformed", "correct that option");
+        }
     }
 }

@@ -160,16 +160,6 @@ public final class AvroSchemaTest {
     }
 
     @Test
-    void anotherUnitOfTimePassesWithAWarning() throws Exception {
-        String field = "{'name':'at','type':{'type':'long','logicalType':'timestamp-%s'}}";
-        SchemaCompatibilityResult compatibility =
-                backward(record(field.formatted("micros")), record(field.formatted("millis")));
-
-        assertThat(compatibility.isCompatible()).isTrue();
-        assertThat(compatibility.warnings()).singleElement().asString().contains("'at'", "timestamp-micros");
-    }
-
-    @Test
     void verdictsAreThoseOfAvro() throws Exception {
         Random random = new Random(1);
         int compatible = 0;

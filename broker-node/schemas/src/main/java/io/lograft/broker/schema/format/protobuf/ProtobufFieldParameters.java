@@ -1,4 +1,4 @@
-package io.lograft.table.decode;
+package io.lograft.broker.schema.format.protobuf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -6,7 +6,6 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
-import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -17,13 +16,13 @@ import java.util.Map;
  * The parameters in the option {@code confluent.field_meta} of a Protobuf schema's fields, such as a decimal's scale. It
  * does not cover the schema's imports.
  */
-final class ProtobufFieldParameters {
+public final class ProtobufFieldParameters {
     private static final int FIELD_META = 1088;
     private static final int PARAMS = 2;
 
     private final Map<String, Map<String, String>> byField = new HashMap<>();
 
-    ProtobufFieldParameters(ProtobufSchema schema) throws IOException {
+    public ProtobufFieldParameters(ProtobufSchema schema) throws IOException {
         FileDescriptorProto file =
                 FileDescriptorProto.parseFrom(Base64.getMimeDecoder().decode(schema.textIn("serialized")));
         add(file.getPackage().isEmpty() ? "" : file.getPackage() + ".", file.getMessageTypeList());
@@ -53,7 +52,7 @@ final class ProtobufFieldParameters {
         return ByteString.copyFrom(parts(message, number)).toStringUtf8();
     }
 
-    Map<String, String> of(FieldDescriptor field) {
+    public Map<String, String> of(FieldDescriptor field) {
         return byField.getOrDefault(field.getFullName(), Map.of());
     }
 }
