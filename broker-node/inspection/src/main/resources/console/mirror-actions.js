@@ -71,7 +71,8 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, throt
         warning:
           "Stop the source's producers first. When everything is copied, all topics become writable here. This cannot be undone.",
         typed: mirror,
-        run: async () => ending(mirror, await ask("promote-mirror", { mirror }, "POST")),
+        fields: () => [field("Problems to accept", "accept", {}, "search", "kinds, as a refusal names them")],
+        run: async (values) => ending(mirror, await ask("promote-mirror", { ...values, mirror }, "POST")),
       },
     ],
     [

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** Sends the SDK's admin requests to any broker, and converts errors to {@link LograftException}. Thread-safe. */
 final class AdminCalls {
@@ -76,6 +77,25 @@ final class AdminCalls {
         // The broker times out first, so that its response reports the outcome.
         return decoded(
                 session.calls().anyBroker(rpc, ClientRetryPolicy.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
+    }
+
+    /**
+     * Sends a request that tells the broker how many milliseconds are left of {@code wait}, and waits for the response.
+     * It is not repeated after that time. A broker that has begun gets {@code grace} more to report the outcome.
+     */
+    <Q, R> R callWithin(MethodDescriptor<Q, R> method, LongFunction<Q> request, Duration wait, Duration grace) {
+        return join(decoded(
+                session.calls()
+                        .anyBrokerWithin(
+                                leftMs -> idempotent(method, request.apply(leftMs)),
+                                wait.toMillis(),
+                                grace.toMillis() + timeoutMs),
+                Function.identity()));
+    }
+
+    /** Sends a request that may take {@code work}, but is repeated only for as long as any other one. */
+    <Q, R> R callSlow(MethodDescriptor<Q, R> method, Q request, Duration work) {
+        return callWithin(method, leftMs -> request, Duration.ofMillis(timeoutMs), work);
     }
 
     private static <R, T> CompletableFuture<T> decoded(

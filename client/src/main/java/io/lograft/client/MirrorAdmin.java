@@ -1,6 +1,5 @@
 package io.lograft.client;
 
-import io.grpc.MethodDescriptor;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterMirrorRequest;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /**
  * Admin API for mirrors, which copy topics from a Kafka cluster or another Lograft cluster and preserve their offsets.
@@ -46,6 +44,9 @@ import java.util.function.Function;
 public final class MirrorAdmin {
     /** A broker waits up to half a minute for each response from a source cluster. */
     private static final Duration SOURCE_TIME = Duration.ofMinutes(2);
+
+    /** A timeout of zero means this, as it does for a broker. */
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 
     private final AdminCalls calls;
 
@@ -154,7 +155,7 @@ public final class MirrorAdmin {
 
     private MirrorPlan create(CreateMirrorRequest.Builder request) {
         CreateMirrorResponse response =
-                callLongRunning(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
+                calls.callSlow(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), SOURCE_TIME);
         if (request.getUsers() && !response.getUsers()) {
             throw new LograftException(
                     ErrorCode.UNSUPPORTED_VERSION,
@@ -272,7 +273,8 @@ public final class MirrorAdmin {
 
     private List<MirrorFinding> check(CheckMirrorRequest.Builder request) {
         checkNamed(request.getName());
-        return callLongRunning(MirrorServiceGrpc.getCheckMirrorMethod(), request.build(), Duration.ZERO)
+        return calls
+                .callSlow(MirrorServiceGrpc.getCheckMirrorMethod(), request.build(), SOURCE_TIME)
                 .getFindingsList()
                 .stream()
                 .map(found -> new MirrorFinding(
@@ -306,12 +308,23 @@ public final class MirrorAdmin {
 
     /**
      * Waits until the source's topics receive no more records and are fully copied, then makes them writable here.
-     * Throws with UNSAFE_CHANGE after the timeout.
+     * Throws with UNSAFE_CHANGE after the timeout, and if a {@link #check} then has a serious finding.
      *
      * @param topics names; empty for all, which ends the mirror
      */
     public Ending promote(String name, Collection<String> topics, Duration timeout) {
-        return end(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics), timeout);
+        return promote(name, topics, timeout, List.of());
+    }
+
+    /**
+     * Promotes the topics although a check has serious findings of some kinds.
+     *
+     * @param accepted kinds such as {@code retention-shorter}
+     */
+    public Ending promote(String name, Collection<String> topics, Duration timeout, Collection<String> accepted) {
+        return end(
+                EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).addAllAcceptedFindings(accepted),
+                timeout);
     }
 
     /**
@@ -324,10 +337,11 @@ public final class MirrorAdmin {
     }
 
     private Ending end(EndMirrorRequest.Builder request, Duration timeout) {
-        EndMirrorResponse response = callLongRunning(
+        EndMirrorResponse response = calls.callWithin(
                 MirrorServiceGrpc.getEndMirrorMethod(),
-                request.setTimeoutMs(timeout.toMillis()).build(),
-                timeout);
+                leftMs -> request.setTimeoutMs(leftMs).build(),
+                timeout.isPositive() ? timeout : DEFAULT_WAIT,
+                SOURCE_TIME);
         return ending(response.getPartitionsList(), response.getNotesList(), response);
     }
 
@@ -344,13 +358,13 @@ public final class MirrorAdmin {
 
     private Ending plan(EndMirrorRequest.Builder request) {
         checkNamed(request.getName());
-        DescribeMirrorsResponse response = callLongRunning(
+        DescribeMirrorsResponse response = calls.callSlow(
                 MirrorServiceGrpc.getDescribeMirrorsMethod(),
                 DescribeMirrorsRequest.newBuilder()
                         .setName(request.getName())
                         .setPlannedEnd(request)
                         .build(),
-                Duration.ZERO);
+                SOURCE_TIME);
         if (!response.hasPlannedEnd()) {
             throw new LograftException(
                     ErrorCode.UNSUPPORTED_VERSION, "the broker is too old to plan a promotion or failover");
@@ -394,7 +408,7 @@ public final class MirrorAdmin {
         long unmatched = 0;
         VerifyMirrorResponse response;
         do {
-            response = callLongRunning(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), Duration.ZERO);
+            response = calls.callSlow(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), SOURCE_TIME);
             progress.accept(response.getNextOffset(), response.getEndOffset());
             equal += response.getEqualRecords();
             unmatched += response.getUnmatchedRecords();
@@ -405,11 +419,6 @@ public final class MirrorAdmin {
                 equal,
                 unmatched,
                 Optional.of(response.getDifference()).filter(text -> !text.isEmpty()));
-    }
-
-    private <Q, R> R callLongRunning(MethodDescriptor<Q, R> method, Q request, Duration work) {
-        return AdminCalls.join(calls.callLongRunning(
-                AdminCalls.idempotent(method, request), work.plus(SOURCE_TIME), Function.identity()));
     }
 
     private static MirrorDescription description(MirrorStatus status) {

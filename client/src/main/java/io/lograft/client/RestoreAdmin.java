@@ -26,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Admin API that restores deleted topics and lost clusters from remote storage.
@@ -163,13 +162,13 @@ public final class RestoreAdmin {
     public SavedPoint takeRestorePoint(Duration timeout) {
         // This fails soon if no broker answers.
         AdminCalls.join(new BrokerAdminCalls(calls).describeCluster());
-        TakeRestorePointRequest request = TakeRestorePointRequest.newBuilder()
-                .setTimeoutMs(timeout.toMillis())
-                .build();
-        TakeRestorePointResponse response = AdminCalls.join(calls.callLongRunning(
-                AdminCalls.idempotent(BackupServiceGrpc.getTakeRestorePointMethod(), request),
+        TakeRestorePointResponse response = calls.callWithin(
+                BackupServiceGrpc.getTakeRestorePointMethod(),
+                leftMs -> TakeRestorePointRequest.newBuilder()
+                        .setTimeoutMs(Math.min(leftMs, timeout.toMillis()))
+                        .build(),
                 timeout,
-                Function.identity()));
+                Duration.ZERO);
         if (!response.getObstacle().isEmpty()) {
             throw new LograftException(
                     ErrorCode.REQUEST_TIMED_OUT,

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,26 @@ class RepeatedChangeTest {
                     .hasMessageStartingWith("REQUEST_TIMED_OUT")
                     .hasMessageEndingWith("; if this was a change, it may have been made");
         }
+    }
+
+    @Test
+    @Timeout(20)
+    void aPromotionIsRepeatedOnlyWithinItsTimeoutAndGetsTheRestOfIt() {
+        List<Long> timeoutsMs = new CopyOnWriteArrayList<>();
+        BindableService busy = () -> ServerServiceDefinition.builder(MirrorServiceGrpc.SERVICE_NAME)
+                .addMethod(MirrorServiceGrpc.getEndMirrorMethod(), ServerCalls.asyncUnaryCall((request, client) -> {
+                    timeoutsMs.add(request.getTimeoutMs());
+                    client.onError(GrpcErrors.exception(ErrorCode.BUSY, "scripted"));
+                }))
+                .build();
+
+        against(
+                busy,
+                cluster -> assertThatThrownBy(
+                                () -> cluster.admin().mirrors().promote("old", List.of(), Duration.ofSeconds(1)))
+                        .hasMessageContaining("scripted"));
+
+        assertThat(timeoutsMs).doesNotHaveDuplicates().isSortedAccordingTo(Comparator.reverseOrder());
     }
 
     /** Serves one method, whose calls get these answers in turn. An {@link ErrorCode} is a refusal. */

@@ -89,10 +89,18 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
             name = "promote",
             description = {
                 "Make mirrored topics writable, without losing a record. Stop the source's producers first.",
-                "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only."
+                "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only.",
+                "If \"mirror check\" would then find a problem, it refuses, and leaves the source as it was."
             },
             footer = {"", "Example:", "  lograft mirror promote old"})
     static final class Promote extends ChangeOverCommand {
+        @Option(
+                names = "--accept",
+                paramLabel = "KIND",
+                split = ",",
+                description = "Promote although the check finds a problem of this kind; may be repeated.")
+        private List<String> accepted = List.of();
+
         @Override
         CheckedChangeOver plan(MirrorAdmin mirrors) {
             return new CheckedChangeOver(
@@ -102,7 +110,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
 
         @Override
         CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout) {
-            return CheckedChangeOver.promote(mirrors, name, topics, timeout);
+            return CheckedChangeOver.promote(mirrors, name, topics, timeout, accepted);
         }
     }
 

@@ -8,6 +8,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeClusterResponse;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /** Routes SDK calls to any broker that responds, starting with the last one that did. Owned by: client loop. */
 final class AnyBrokerCallRouter {
@@ -22,7 +23,15 @@ final class AnyBrokerCallRouter {
 
     /** Returns the router for one call. Thread-safe. */
     <Q, R> ClientCallRouter<R> route(ClientRpcSender.Request<Q, R> rpc) {
-        return new Rotation<>(rpc);
+        return new Rotation<>(leftMs -> rpc, 0);
+    }
+
+    /**
+     * Returns the router for a call whose request says how much of the call's time is left. An attempt may wait for its
+     * response for {@code graceMs} longer. Thread-safe.
+     */
+    <Q, R> ClientCallRouter<R> route(LongFunction<ClientRpcSender.Request<Q, R>> rpcForLeftMs, long graceMs) {
+        return new Rotation<>(rpcForLeftMs, graceMs);
     }
 
     /** A starting broker describes an empty cluster, so that an operator can see that it has found no controller. */
@@ -32,7 +41,8 @@ final class AnyBrokerCallRouter {
 
     /** Rotates one call through the brokers, and backs off only after all have been tried. */
     private final class Rotation<Q, R> implements ClientCallRouter<R> {
-        private final ClientRpcSender.Request<Q, R> rpc;
+        private final LongFunction<ClientRpcSender.Request<Q, R>> rpcForLeftMs;
+        private final long graceMs;
         private final long startMs = ClientLoop.nowMs();
 
         private Failure lastCause;
@@ -40,8 +50,9 @@ final class AnyBrokerCallRouter {
         /** The response of a starting broker, which is used only if no other broker has one. */
         private R provisional;
 
-        private Rotation(ClientRpcSender.Request<Q, R> rpc) {
-            this.rpc = rpc;
+        private Rotation(LongFunction<ClientRpcSender.Request<Q, R>> rpcForLeftMs, long graceMs) {
+            this.rpcForLeftMs = rpcForLeftMs;
+            this.graceMs = graceMs;
         }
 
         @Override
@@ -49,8 +60,13 @@ final class AnyBrokerCallRouter {
             List<ServerAddress> candidates = connections.candidates();
             int first = Math.max(0, candidates.indexOf(lastGood));
             ServerAddress address = candidates.get((first + retries.count() - 1) % candidates.size());
+            ClientRpcSender.Request<Q, R> rpc = rpcForLeftMs.apply(retries.leftMs());
             ClientRpcSender.unary(
-                    connections.channelAt(address), rpc.method(), rpc.request(), retries.timeoutMs(), reply -> {
+                    connections.channelAt(address),
+                    rpc.method(),
+                    rpc.request(),
+                    retries.timeoutMs() + graceMs,
+                    reply -> {
                         Failure failure = rpc.failureOf(reply, retries);
                         boolean isProvisional = failure == null && isWithoutMetadata(reply.response());
                         provisional = isProvisional ? reply.response() : provisional;

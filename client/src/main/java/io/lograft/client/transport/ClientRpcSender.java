@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -138,6 +139,15 @@ public final class ClientRpcSender {
     /** Tries one broker after another until one responds. */
     public <Q, R> CompletableFuture<Reply<R>> anyBroker(Request<Q, R> rpc, ClientRetryPolicy rule, long timeoutMs) {
         return callWithRetries(anyBroker.route(rpc), rule, timeoutMs);
+    }
+
+    /**
+     * Asks any broker for a change that takes long. No attempt begins after {@code waitMs}, and each request is built for
+     * the rest of that time. A broker that has begun may answer for {@code graceMs} longer.
+     */
+    public <Q, R> CompletableFuture<Reply<R>> anyBrokerWithin(
+            LongFunction<Request<Q, R>> rpcForLeftMs, long waitMs, long graceMs) {
+        return callWithRetries(anyBroker.route(rpcForLeftMs, graceMs), ClientRetryPolicy.LONG_CHANGE, waitMs);
     }
 
     /** Sends the request to any broker with the default retry rule. */

@@ -1,5 +1,6 @@
 package io.lograft.it.operations;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -188,7 +189,14 @@ class RecoveryPagesTest {
                     .orElseThrow();
             page.replace("/var/lib/lograft/log/unclaimed/22100000000004", folder.toString());
         }
-        page.type("schema import");
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            SchemaDefinition other = SchemaDefinition.of("AVRO", "\"long\"");
+            assertThatThrownBy(() -> cluster.admin().schemas().register("refunds-value", other))
+                    .hasMessageContaining("lograft schema import");
+            page.type("schema import");
+            page.type("schema config");
+            assertThat(cluster.admin().schemas().register("refunds-value", other).id()).isGreaterThan(10_000);
+        }
         page.type("resume-deletions");
         operator.sees("schema list", "orders-value");
     }

@@ -129,7 +129,9 @@ public enum Feature {
     EARLIEST_RESET(11, "groups without an offset that start at the first record after a failover or restore"),
     STORE_MARKER(11, "the marker that finds brokers which share no remote storage"),
     /** A broker whose files are marked as a copy raises the metadata version itself. */
-    COPY_RESTORES(11, "`cluster restore-files`");
+    COPY_RESTORES(11, "`cluster restore-files`"),
+    /** A restore of the metadata sets the pause at any version, like {@link #PAUSED_DELETIONS}. */
+    PAUSED_SCHEMA_IDS(11, "no new schema ids after a change-over that has left schemas behind");
 
     private final int version;
     private final String description;

@@ -359,6 +359,9 @@ public sealed interface MetadataCommand {
             if (TopicPolicySettingTable.has(key)) {
                 return TopicPolicySettingTable.isReservation(key) ? Feature.TOPIC_INCARNATIONS : Feature.TOPIC_POLICIES;
             }
+            if (key.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())) {
+                return Feature.PAUSED_SCHEMA_IDS;
+            }
             if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
                 return Feature.PAUSED_DELETIONS;
             }

@@ -11,6 +11,7 @@ import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
@@ -180,6 +181,7 @@ public final class DynamicSettings {
         return setting.change() == Setting.Change.FOR_ALL_BROKERS
                 || setting.equals(GroupSettingTable.EARLIEST_RESET)
                 || setting.equals(RetentionSettingTable.DELETIONS_PAUSED)
+                || setting.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED)
                 || setting.equals(RetentionSettingTable.UNCONFIRMED_METADATA);
     }
 
@@ -207,6 +209,9 @@ public final class DynamicSettings {
         }
         if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key())) {
             return Optional.of(Feature.DEAD_LETTER_PRINCIPAL);
+        }
+        if (key.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())) {
+            return Optional.of(Feature.PAUSED_SCHEMA_IDS);
         }
         if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
             return Optional.of(Feature.PAUSED_DELETIONS);

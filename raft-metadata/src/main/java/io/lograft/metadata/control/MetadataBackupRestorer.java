@@ -13,9 +13,11 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -74,7 +76,7 @@ public final class MetadataBackupRestorer {
     }
 
     /**
-     * Pauses deletions, and begins an {@link EarliestResetPeriod}. Both are dynamic settings, so they need no newer metadata
+     * Pauses deletions and schema ids, and begins an {@link EarliestResetPeriod}. All are dynamic settings, so they need no newer metadata
      * version than those do. Voters of earlier builds store and remove them like all others, without knowing the keys.
      */
     private static List<MetadataRecord> settingsAfterRestore(ClusterImage old, long wallMs) {
@@ -83,6 +85,10 @@ public final class MetadataBackupRestorer {
         settings.put(
                 GroupSettingTable.EARLIEST_RESET.key(),
                 EarliestResetPeriod.from(wallMs).toString());
+        // A registry that the backup knows skips ids by itself, after the unclean election of its log.
+        if (old.topic(InternalTopic.SCHEMAS.topicName()).isEmpty()) {
+            settings.put(OperationsSettingTable.SCHEMA_IDS_PAUSED.key(), "true");
+        }
         MetadataRecord changed = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
         return old.supports(Feature.DYNAMIC_SETTINGS)
                 ? List.of(changed)

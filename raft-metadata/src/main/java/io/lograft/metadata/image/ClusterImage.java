@@ -184,6 +184,12 @@ public final class ClusterImage {
         return areDeletionsPaused() ? DeletionGate.OPEN.with(DeletionHold.Reason.PAUSE) : DeletionGate.OPEN;
     }
 
+    /** Returns true while records may name schema ids that the built-in registry lacks, so that it gives none. */
+    public boolean areSchemaIdsPaused() {
+        return Boolean.parseBoolean(
+                settings(SettingsOwner.ALL_BROKERS).get(OperationsSettingTable.SCHEMA_IDS_PAUSED.key()));
+    }
+
     /** Returns true while the cluster may delete only what a user asks for, as after a restore of the metadata. */
     public boolean areDeletionsPaused() {
         return Boolean.parseBoolean(

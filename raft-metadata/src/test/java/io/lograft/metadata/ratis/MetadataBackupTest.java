@@ -80,6 +80,12 @@ class MetadataBackupTest {
                 .isGreaterThan(first.partition(partition).orElseThrow().leaderEpoch());
     }
 
+    @Test
+    void aBackupFromBeforeTheFirstSchemaPausesTheIds() {
+        assertThat(MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L).areSchemaIdsPaused())
+                .isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aReplicaThatHasMovedSinceTheBackupLeadsInThePlaceOfTheFormer(boolean isSealed) {

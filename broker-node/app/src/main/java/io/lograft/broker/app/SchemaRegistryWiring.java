@@ -117,8 +117,7 @@ final class SchemaRegistryWiring {
         reads = new SchemaRegistryReadService(store, work);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
         validation = new ProduceSchemaValidator(store, parsed, clientCalls);
-        changes = new SchemaRegistryWriteService(
-                store, work, guards, () -> MirrorSchemaCopiers.refusalOfNewIds(session.image()));
+        changes = new SchemaRegistryWriteService(store, work, guards, new ClusterSchemaIdGate(session, store));
     }
 
     /** See {@link SchemaLogLeaderServiceApi#skipIdsOfDamagedRecords}. */

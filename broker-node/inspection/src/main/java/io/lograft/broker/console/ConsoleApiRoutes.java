@@ -122,7 +122,11 @@ final class ConsoleApiRoutes {
                         .throttle(request.query().number("throttle")));
         change("resume-mirror", request -> new ConsoleMirrorActions(request).resume());
         change("check-mirror", MirrorJson.MirrorChecked.class, request -> new ConsoleMirrorActions(request).check());
-        change("promote-mirror", MirrorJson.MirrorEnding.class, request -> new ConsoleMirrorActions(request).promote());
+        change(
+                "promote-mirror",
+                MirrorJson.MirrorEnding.class,
+                request -> new ConsoleMirrorActions(request)
+                        .promote(request.query().text("accept")));
         change(
                 "fail-over-mirror",
                 MirrorJson.MirrorEnding.class,

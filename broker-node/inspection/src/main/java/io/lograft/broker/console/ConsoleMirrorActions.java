@@ -4,6 +4,7 @@ import io.lograft.broker.report.CheckedChangeOver;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.client.MirrorAdmin;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Handles the web console's requests that pause, resume, throttle, check, promote, fail over or delete a mirror. */
 record ConsoleMirrorActions(MirrorAdmin mirrors, String mirror) {
@@ -24,8 +25,12 @@ record ConsoleMirrorActions(MirrorAdmin mirrors, String mirror) {
         mirrors.resume(mirror);
     }
 
-    MirrorJson.MirrorEnding promote() {
-        return json(CheckedChangeOver.promote(mirrors, mirror, List.of(), ConsoleClusterActions.WAIT_MAX));
+    MirrorJson.MirrorEnding promote(String accepted) {
+        List<String> kinds = Pattern.compile("[,\\s]+")
+                .splitAsStream(accepted)
+                .filter(kind -> !kind.isEmpty())
+                .toList();
+        return json(CheckedChangeOver.promote(mirrors, mirror, List.of(), ConsoleClusterActions.WAIT_MAX, kinds));
     }
 
     MirrorJson.MirrorEnding failOver() {

@@ -7,15 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * A promotion or failover together with the findings of a check, as the CLI and the console show it. A check that fails
- * never keeps the topics from becoming writable.
- */
+/** A promotion or failover together with the findings of a check, as the CLI and the console show it. */
 public record CheckedChangeOver(MirrorAdmin.Ending ending, List<MirrorFinding> findings) {
 
-    /** The check comes last, because the promotion itself brings the last topics, offsets and ACLs. */
-    public static CheckedChangeOver promote(MirrorAdmin mirrors, String name, List<String> topics, Duration timeout) {
-        MirrorAdmin.Ending ending = mirrors.promote(name, topics, timeout);
+    /** The broker refuses at a serious finding that is not accepted. The check here shows what is left to do. */
+    public static CheckedChangeOver promote(
+            MirrorAdmin mirrors, String name, List<String> topics, Duration timeout, List<String> accepted) {
+        MirrorAdmin.Ending ending = mirrors.promote(name, topics, timeout, accepted);
         return new CheckedChangeOver(ending, findingsOf(() -> mirrors.check(name, topics)));
     }
 

@@ -44,6 +44,13 @@ public interface ChangeOverActions {
     /** {@code blockedReason} says why no offsets were committed; empty if they were. */
     record CopiedOffsets(Optional<String> blockedReason, Set<String> groups, List<String> notes) {}
 
+    /**
+     * A serious finding of a check.
+     *
+     * @param mayLackSchemas true if it means that records here may name schema ids that this cluster lacks
+     */
+    record Problem(String kind, String text, boolean mayLackSchemas) {}
+
     /** Returns metadata that include every change that {@link #submit} has made. */
     ClusterImage image();
 
@@ -84,6 +91,15 @@ public interface ChangeOverActions {
 
     /** Commits these offsets for a group without members, except where it has committed in this cluster. */
     void rewind(String group, SortedMap<TopicPartition, Long> offsets);
+
+    /** Compares the clusters for these topics, or for all if there are none. It gives up on the source after the time. */
+    List<Problem> check(List<String> topics, long limitMs);
+
+    /** Returns what the mirror found when it last compared the clusters by itself, or empty if that is not known. */
+    Optional<List<Problem>> lastProblems();
+
+    /** Keeps this cluster's registry from giving ids, until an operator ends that. */
+    void pauseSchemaIds();
 
     /** Lets the ids of new schemas jump so many times. */
     void skipSchemaIds(int jumpCount);

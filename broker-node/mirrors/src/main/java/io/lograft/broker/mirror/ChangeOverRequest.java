@@ -5,7 +5,10 @@ import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.ShellCommand;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -15,8 +18,13 @@ import java.util.stream.Collectors;
  * An operator's request to promote or fail over a mirror's topics.
  *
  * @param topics empty for all of the mirror's topics, which ends the mirror
+ * @param accepted the kinds of findings that do not stop a promotion
  */
-public record ChangeOverRequest(String mirror, List<String> topics, boolean isFailover, long deadlineMs) {
+public record ChangeOverRequest(
+        String mirror, List<String> topics, boolean isFailover, Set<String> accepted, long deadlineMs) {
+    /** A refusal travels in the trailers of its call, which are small. */
+    private static final int FINDINGS_CHARS_MAX = 1_000;
+
     public TopicLink.State goal() {
         return isFailover ? TopicLink.State.FAILED_OVER : TopicLink.State.PROMOTED;
     }
@@ -39,6 +47,24 @@ public record ChangeOverRequest(String mirror, List<String> topics, boolean isFa
         return new RequestFailedException(
                 ErrorCode.UNSAFE_CHANGE,
                 "no topic of mirror " + mirror + " was made writable, because " + blockedReason);
+    }
+
+    /** Returns why these findings stop a promotion, or empty if the request accepts all of them. */
+    Optional<String> refusalOf(List<ChangeOverActions.Problem> problems) {
+        List<ChangeOverActions.Problem> open = problems.stream()
+                .filter(problem -> !accepted.contains(problem.kind()))
+                .toList();
+        if (open.isEmpty()) {
+            return Optional.empty();
+        }
+        String text = open.stream()
+                .map(problem -> problem.kind() + " (" + problem.text() + ")")
+                .collect(Collectors.joining(", "));
+        return Optional.of("the check has found "
+                + (text.length() <= FINDINGS_CHARS_MAX ? text : text.substring(0, FINDINGS_CHARS_MAX) + "...")
+                + ". \"" + ShellCommand.lograft("mirror check").argument(mirror) + "\" shows all findings. To promote"
+                + " in spite of them, add --accept "
+                + open.stream().map(ChangeOverActions.Problem::kind).distinct().collect(Collectors.joining(",")));
     }
 
     /** Returns the names of those of the request's topics whose links are wanted. */

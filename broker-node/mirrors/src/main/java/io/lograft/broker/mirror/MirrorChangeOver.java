@@ -3,6 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverActions.Access;
+import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
@@ -43,6 +44,9 @@ public final class MirrorChangeOver {
 
     /** The outcome of the last command is asked for this long, even past the deadline. */
     private static final long COMPLETE_MS = 30_000;
+
+    /** The check gets this long even if the earlier steps have used up the time. */
+    private static final long CHECK_MS_MIN = 5_000;
 
     private static final long SPREAD_MS = 5_000;
     private static final long FOLLOW_DELETIONS_MS = 10_000;
@@ -112,9 +116,13 @@ public final class MirrorChangeOver {
             if (asksSource) {
                 copyOffsetsAndAcls();
                 awaitDeletions();
+                List<Problem> accepted = checkClusters();
                 checkSourceUnchanged();
+                if (accepted.stream().anyMatch(Problem::mayLackSchemas)) {
+                    pauseSchemaIds();
+                }
             } else if (request.isFailover()) {
-                skipSchemaIds();
+                keepSchemaIdsOfSource();
             }
         } catch (RequestFailedException failure) {
             throw hasBegun ? undo(failure) : failure;
@@ -324,6 +332,14 @@ public final class MirrorChangeOver {
                 .toList();
     }
 
+    /** Gives the attempt up at a serious finding that the request does not accept. Returns the accepted ones. */
+    private List<Problem> checkClusters() {
+        List<Problem> problems = retries.call(
+                () -> actions.check(request.topics(), Math.max(CHECK_MS_MIN, request.deadlineMs() - actions.nowMs())));
+        retries.requireNone(request.refusalOf(problems));
+        return problems;
+    }
+
     /** Gives the attempt up if the source has changed while the copy stopped. */
     private void checkSourceUnchanged() {
         checkAllMirrored(retries.call(actions::syncTopics));
@@ -338,11 +354,31 @@ public final class MirrorChangeOver {
         retries.requireNone(sourceStillMoving().or(() -> quiescence.notReached(copies)));
     }
 
-    /** Skips the schema ids that the source may have given, before this cluster gives any. */
-    private void skipSchemaIds() {
+    /** Makes sure that this cluster gives no schema id that the lost source may have given. */
+    private void keepSchemaIdsOfSource() {
         if (completion().jumps() && !mirror.source().registryUrl().isEmpty()) {
             retries.run(() -> actions.skipSchemaIds(1 + completion().jumpsOfSource()), ChangeOverRetries::mayPass);
+        } else if (actions.lastProblems()
+                .map(problems -> problems.stream().anyMatch(Problem::mayLackSchemas))
+                .orElse(true)) {
+            pauseSchemaIds();
         }
+    }
+
+    /** The pause is in the metadata, so that a change-over does not depend on a registry that may not exist yet. */
+    private void pauseSchemaIds() {
+        if (!actions.image().supports(Feature.PAUSED_SCHEMA_IDS)) {
+            if (completion().jumps() || !request.isFailover()) {
+                notes.add(
+                        "below metadata version " + Feature.PAUSED_SCHEMA_IDS.version()
+                                + ", a new schema may get an id that the copied records use; run \"lograft schema import\" first");
+            }
+            return;
+        }
+        retries.run(actions::pauseSchemaIds, ChangeOverRetries::mayPass);
+        notes.add(
+                "the copied records may name schemas that this cluster lacks, so its registry gives no ids; bring them"
+                        + " with \"lograft schema import\", and then run \"lograft schema config --mode READWRITE\"");
     }
 
     /** Its outcome may be unknown, so it decides itself whether a failure is undone. */

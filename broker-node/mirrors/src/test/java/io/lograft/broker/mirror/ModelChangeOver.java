@@ -58,6 +58,12 @@ final class ModelChangeOver {
     boolean mayAlter = true;
     long sourceEnd = END;
     int schemaJumpCount;
+    boolean areSchemaIdsPaused;
+    Set<String> accepted = Set.of();
+
+    /** Empty if the mirror has not compared the clusters by itself. */
+    Optional<List<ChangeOverActions.Problem>> problems = Optional.of(List.of());
+
     long start;
     Set<String> copiedGroups = Set.of();
     Set<String> runningGroups = Set.of();
@@ -79,14 +85,14 @@ final class ModelChangeOver {
     }
 
     ModelChangeOver(int metadataVersion, Mirror.Selection selection) {
+        this(metadataVersion, selection, Feature.OFFSET_JUMPS.isSupportedAt(metadataVersion) ? "http://registry" : "");
+    }
+
+    ModelChangeOver(int metadataVersion, Mirror.Selection selection, String registryUrl) {
         metadata.useVersion(metadataVersion);
         change(new MirrorChange.Define(new Mirror(
                 MIRROR,
-                new Mirror.Source(
-                        "source:9092",
-                        "",
-                        "source",
-                        Feature.OFFSET_JUMPS.isSupportedAt(metadataVersion) ? "http://registry" : ""),
+                new Mirror.Source("source:9092", "", "source", registryUrl),
                 selection,
                 0,
                 false,
@@ -114,6 +120,8 @@ final class ModelChangeOver {
         LOCAL_STARTS,
         LOCAL_GROUPS,
         REWIND,
+        CHECK,
+        PAUSE_SCHEMA_IDS,
         SKIP_SCHEMA_IDS
     }
 
@@ -229,7 +237,8 @@ final class ModelChangeOver {
     }
 
     private Run run(boolean isFailover, String... topics) {
-        ChangeOverRequest request = new ChangeOverRequest(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
+        ChangeOverRequest request =
+                new ChangeOverRequest(MIRROR, List.of(topics), isFailover, accepted, nowMs + 10_000);
         return new Run(actions -> new MirrorChangeOver(actions, request, ++lastId, FuzzedBroker.SELF)
                 .run()
                 .notes());
@@ -374,6 +383,21 @@ final class ModelChangeOver {
                 }
                 return rewound.put(group, offsets);
             });
+        }
+
+        @Override
+        public List<Problem> check(List<String> topics, long limitMs) {
+            return atSource(Action.CHECK, () -> problems.orElse(List.of()));
+        }
+
+        @Override
+        public Optional<List<Problem>> lastProblems() {
+            return problems;
+        }
+
+        @Override
+        public void pauseSchemaIds() {
+            run.perform(Action.PAUSE_SCHEMA_IDS, () -> areSchemaIdsPaused = true);
         }
 
         @Override

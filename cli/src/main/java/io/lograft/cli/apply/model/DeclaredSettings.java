@@ -1,6 +1,7 @@
 package io.lograft.cli.apply.model;
 
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -19,6 +20,7 @@ public enum DeclaredSettings {
 
     /** The brokers write these themselves. They describe what has happened, so no file has them. */
     private static final Set<String> STATE_KEYS = Set.of(
+            OperationsSettingTable.SCHEMA_IDS_PAUSED.key(),
             RetentionSettingTable.DELETIONS_PAUSED.key(),
             RetentionSettingTable.UNCONFIRMED_METADATA.key(),
             GroupSettingTable.EARLIEST_RESET.key(),

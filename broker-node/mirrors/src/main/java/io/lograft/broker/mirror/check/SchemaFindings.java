@@ -17,15 +17,24 @@ public record SchemaFindings(CheckedTopics topics) {
      * whose topic is copied can move here with it.
      */
     public Stream<ChangeOverFinding> withoutRegistry(SourceClusterMetadata source) {
-        boolean hasRegistryHere = REGISTRY_TOPICS.stream()
-                .anyMatch(name -> topics.image().topic(name).isPresent());
         return ChangeOverFinding.about(
                 Kind.SCHEMAS_NOT_COPIED,
                 REGISTRY_TOPICS.stream()
-                        .filter(name -> source.topics().containsKey(name) && !hasRegistryHere)
+                        .filter(name -> source.topics().containsKey(name) && !isHere(name))
                         .toList(),
-                "the mirror copies no schemas, and this cluster has none, but a registry keeps some in the source's topic",
-                "copy them with \"lograft schema import\", or create the mirror with --schema-registry URL");
+                "the mirror copies no schemas, but a registry keeps some in the source's topic",
+                "create the mirror with --schema-registry URL, or copy them with \"lograft schema import\" and accept this");
+    }
+
+    /** This cluster's own registry proves nothing, unless an operator has resumed its ids after the change-over. */
+    private boolean isHere(String registryTopic) {
+        return (!registryTopic.equals(InternalTopic.SCHEMAS.topicName())
+                        && topics.image().topic(registryTopic).isPresent())
+                || (topics.hasEnded()
+                        && !topics.image().areSchemaIdsPaused()
+                        && topics.image()
+                                .topic(InternalTopic.SCHEMAS.topicName())
+                                .isPresent());
     }
 
     /** {@code notes} are those of a copy of the source's registry. */

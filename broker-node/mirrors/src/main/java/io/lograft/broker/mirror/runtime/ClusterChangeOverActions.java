@@ -12,12 +12,18 @@ import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.client.Access;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CheckMirrorRequest;
+import io.lograft.proto.v1.MirrorFinding;
+import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -184,6 +191,43 @@ final class ClusterChangeOverActions implements ChangeOverActions {
                         new PartitionId(topic.id(), partition.partition()),
                         new SourceClusterClient.Position(offset, ""))));
         attempt(() -> await(context.peers().commit(group, positions, CommittedOffset.MIRRORED_UNLESS_OWN)));
+    }
+
+    @Override
+    public List<Problem> check(List<String> topics, long limitMs) {
+        CheckMirrorRequest request = CheckMirrorRequest.newBuilder()
+                .setName(mirror.name())
+                .addAllTopics(topics)
+                .build();
+        return problemsIn(attempt(() -> new MirrorCheck(context, request).ofStillSource(mirror, loop, limitMs)));
+    }
+
+    @Override
+    public Optional<List<Problem>> lastProblems() {
+        return latestStatus
+                .map(MirrorStatusSnapshot::syncStatus)
+                .filter(UpkeepStatus::hasFindingsAgeMs)
+                .map(upkeep -> problemsIn(upkeep.getFindingsList()));
+    }
+
+    private static List<Problem> problemsIn(List<MirrorFinding> findings) {
+        return findings.stream()
+                .filter(MirrorFinding::getSerious)
+                .map(finding -> new Problem(
+                        finding.getKind(),
+                        finding.getProblem() + "; " + finding.getCure(),
+                        MirrorCheck.mayLackSchemas(finding)))
+                .toList();
+    }
+
+    @Override
+    public void pauseSchemaIds() {
+        MetadataCommand pause = new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS,
+                new TreeMap<>(Map.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key(), "true")),
+                new TreeSet<>(),
+                false);
+        attempt(() -> await(context.metadata().submit(pause).thenAccept(MirrorFailures::check)));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverUndo;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
+import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress;
@@ -16,6 +17,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.ShellCommand;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.EndMirrorRequest;
@@ -31,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +106,21 @@ final class MirrorChangeOverService {
                 wireRequest.getName(),
                 wireRequest.getTopicsList(),
                 wireRequest.getFailover(),
+                acceptedIn(wireRequest),
                 context.clock().nowMs() + timeoutMs);
+    }
+
+    private static Set<String> acceptedIn(EndMirrorRequest wireRequest) {
+        List<String> serious = Stream.of(ChangeOverFinding.Kind.values())
+                .filter(ChangeOverFinding.Kind::isSerious)
+                .map(ChangeOverFinding.Kind::word)
+                .toList();
+        if (!serious.containsAll(wireRequest.getAcceptedFindingsList())) {
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_REQUEST,
+                    "only these kinds of findings can be accepted: " + String.join(", ", serious));
+        }
+        return Set.copyOf(wireRequest.getAcceptedFindingsList());
     }
 
     /** Starts the undo of abandoned attempts. Call it for each new image. */

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Serves one request to check a mirror. If the source does not answer, it returns what the mirror found when it last
@@ -33,18 +34,41 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
     private static final long QUICK_MS = 3_000;
 
     private static final long THOROUGH_MS = 90_000;
+    private static final String SOURCE = "source";
 
     CheckMirrorResponse run() {
         Mirror mirror = context.metadata().mirror(request.getName());
-        return MirrorTaskLoop.runHere(context, mirror, loop -> check(mirror, loop));
+        long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
+        Function<MirrorComparison, List<ChangeOverFinding>> producers =
+                request.getQuick() ? comparison -> List.of() : MirrorComparison::ofProducers;
+        return CheckMirrorResponse.newBuilder()
+                .addAllFindings(
+                        MirrorTaskLoop.runHere(context, mirror, loop -> check(mirror, loop, limitMs, producers)))
+                .build();
     }
 
-    private CheckMirrorResponse check(Mirror mirror, MirrorLoop loop) {
+    /** Checks in the task of a promotion, which has watched the source's producers itself. */
+    List<MirrorFinding> ofStillSource(Mirror mirror, MirrorLoop loop, long limitMs) {
+        return check(mirror, loop, limitMs, MirrorComparison::ofRecordsLeftBehind);
+    }
+
+    /** Returns true if the finding leaves open whether this cluster has all schemas of the source. */
+    static boolean mayLackSchemas(MirrorFinding finding) {
+        return finding.getKind().equals(ChangeOverFinding.Kind.SCHEMAS_NOT_COPIED.word())
+                || (finding.getKind().equals(ChangeOverFinding.Kind.NOT_COMPARED.word())
+                        && !Collections.disjoint(finding.getSubjectsList(), List.of(SOURCE, MirrorComparison.SCHEMAS)));
+    }
+
+    private List<MirrorFinding> check(
+            Mirror mirror,
+            MirrorLoop loop,
+            long limitMs,
+            Function<MirrorComparison, List<ChangeOverFinding>> producers) {
         UpkeepStatus upkeep =
                 await(MirrorStatusSnapshot.of(context, mirror.name())).syncStatus();
         List<MirrorFinding> findings = new ArrayList<>();
-        CompletableFuture<List<ChangeOverFinding>> compared = Task.queue(1).supply(() -> compare(mirror, loop, upkeep));
-        long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
+        CompletableFuture<List<ChangeOverFinding>> compared =
+                Task.queue(1).supply(() -> compare(mirror, loop, upkeep, producers));
         try {
             if (!Task.awaitUpTo(limitMs, compared)) {
                 throw MirrorFailures.ofSource("it has not answered within " + Amount.ofSeconds(limitMs / 1_000));
@@ -64,10 +88,14 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
                 AccessFindings.ofLostWrites(topics(mirror), context.clock().wallMs())
                         .toList()));
         findings.sort(Comparator.comparing(finding -> !finding.getSerious()));
-        return CheckMirrorResponse.newBuilder().addAllFindings(findings).build();
+        return findings;
     }
 
-    private List<ChangeOverFinding> compare(Mirror mirror, MirrorLoop loop, UpkeepStatus upkeep) {
+    private List<ChangeOverFinding> compare(
+            Mirror mirror,
+            MirrorLoop loop,
+            UpkeepStatus upkeep,
+            Function<MirrorComparison, List<ChangeOverFinding>> producers) {
         SourceClusterClient source = loop.source();
         MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
         CheckedTopics topics = topics(mirror);
@@ -80,9 +108,7 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(upkeep.getRefusedTopicsMap()));
         findings.addAll(comparison.ofClients(upkeep.getRefusedGroupsMap()));
         findings.addAll(comparison.ofSchemas());
-        if (!request.getQuick()) {
-            findings.addAll(comparison.ofProducers());
-        }
+        findings.addAll(producers.apply(comparison));
         findings.sort(Comparator.comparing(ChangeOverFinding::kind));
         return findings;
     }
@@ -100,7 +126,7 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
 
     private static ChangeOverFinding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
         return ChangeOverFinding.notCompared(
-                "source",
+                SOURCE,
                 failure.getMessage(),
                 upkeep.hasFindingsAgeMs()
                         ? "if it is gone, go by the other findings, which are from "

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 record MirrorComparison(
         MirrorContext context, CheckedTopics topics, SourceClusterClient source, MirrorTopicSync atSource) {
     static final String GROUPS = "groups";
+    static final String SCHEMAS = "schemas";
 
     private static final String TRY_AGAIN = "fix that, and run the check again";
 
@@ -114,7 +115,7 @@ record MirrorComparison(
                 ? context.sources().schemas(mirror().source())
                 : Optional.empty();
         return attempt(
-                "schemas",
+                SCHEMAS,
                 () -> ofSchemas(copier.map(schemas -> await(schemas.copyAll())).orElse(List.of())).stream());
     }
 
@@ -128,11 +129,7 @@ record MirrorComparison(
     /** Watches the source's ends for a few seconds, if any topic is still mirrored. */
     List<ChangeOverFinding> ofProducers() {
         return attempt("producers", () -> {
-            List<String> names = topics.links().keySet().stream()
-                    .filter(name -> view().topics().containsKey(name) && !atSource.isCopyAtSource(name))
-                    .filter(name -> view().replacement(mirror(), topics.links().get(name), name)
-                            .isEmpty())
-                    .toList();
+            List<String> names = comparableTopics();
             MirrorSourceTopicAdmin admin = new MirrorSourceTopicAdmin(mirror(), source, names);
             SortedMap<TopicPartition, Long> before = admin.offsets(view(), SourceClusterClient.Edge.HIGH_WATERMARK);
             Task.sleep(names.stream().anyMatch(topics::isMirrored) ? WATCH_MS : 0);
@@ -144,6 +141,32 @@ record MirrorComparison(
                     context.clock().wallMs());
             return Stream.concat(producers.ofMirrored(before, now), producers.ofPromoted(now.highWatermarks()));
         });
+    }
+
+    /** Looks only for what the source has got since an earlier change-over of some topics, which needs no watching. */
+    List<ChangeOverFinding> ofRecordsLeftBehind() {
+        List<String> names = comparableTopics().stream()
+                .filter(name -> !topics.isMirrored(name))
+                .toList();
+        return names.isEmpty()
+                ? List.of()
+                : attempt("producers", () -> {
+                    MirrorSourceTopicAdmin admin = new MirrorSourceTopicAdmin(mirror(), source, names);
+                    return new ProducerFindings(
+                                    topics,
+                                    admin.producers(view()),
+                                    knownRules(),
+                                    context.clock().wallMs())
+                            .ofPromoted(admin.ends().highWatermarks());
+                });
+    }
+
+    private List<String> comparableTopics() {
+        return topics.links().keySet().stream()
+                .filter(name -> view().topics().containsKey(name) && !atSource.isCopyAtSource(name))
+                .filter(name -> view().replacement(mirror(), topics.links().get(name), name)
+                        .isEmpty())
+                .toList();
     }
 
     /** The ACLs only help to name producers, and {@link #ofClients} reports if they cannot be read. */

@@ -19,6 +19,7 @@ import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -56,6 +57,7 @@ public final class AlterConfigsHandlers {
      * the declarations must not resume deletions, weaken fsyncs, end the backup, or admit producers to a former source.
      */
     private static final Set<String> KEPT_UNLESS_NAMED = Set.of(
+            OperationsSettingTable.SCHEMA_IDS_PAUSED.key(),
             RetentionSettingTable.DELETIONS_PAUSED.key(),
             RetentionSettingTable.UNCONFIRMED_METADATA.key(),
             GroupSettingTable.EARLIEST_RESET.key(),

@@ -35,6 +35,12 @@ public record SubjectConfigChange(SubjectName owner, Map<String, String> changes
         return SchemaRegistryWriteResult.adding(image, List.of(next), former);
     }
 
+    /** Returns true if it sets the mode READWRITE for the whole registry, or for its default context. */
+    public boolean allowsAllWrites() {
+        return (owner.equals(SubjectName.GLOBAL) || owner.equals(SubjectName.parse("")))
+                && SubjectSettings.Mode.READWRITE.name().equalsIgnoreCase(changes.get(SubjectSettings.MODE));
+    }
+
     /** Throws for a name, a key or a value that is not valid. */
     SchemaRegistryRecord.Config appliedTo(Map<String, String> former) {
         owner.checkStorable();

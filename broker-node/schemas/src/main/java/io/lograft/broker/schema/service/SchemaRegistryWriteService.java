@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,20 +39,16 @@ public final class SchemaRegistryWriteService {
     private final SchemaRegistryStore store;
     private final SchemaTaskExecutor work;
     private final SchemaInUseGuard guards;
-    private final Supplier<Optional<SchemaRegistryException>> refusalOfNewIds;
+    private final SchemaIdGate newIds;
     private final LongAdder changeCount = new LongAdder();
     private final LongAdder refusedSchemaCount = new LongAdder();
 
-    /** {@code refusalOfNewIds} says why no new id may be given now, if that is so. */
     public SchemaRegistryWriteService(
-            SchemaRegistryStore store,
-            SchemaTaskExecutor work,
-            SchemaInUseGuard guards,
-            Supplier<Optional<SchemaRegistryException>> refusalOfNewIds) {
+            SchemaRegistryStore store, SchemaTaskExecutor work, SchemaInUseGuard guards, SchemaIdGate newIds) {
         this.store = store;
         this.work = work;
         this.guards = guards;
-        this.refusalOfNewIds = refusalOfNewIds;
+        this.newIds = newIds;
     }
 
     /** A producer whose schema is registered already can start even if the log has no leader. */
@@ -99,7 +94,7 @@ public final class SchemaRegistryWriteService {
     }
 
     private <T> SchemaRegistryWriteResult<T> unlessBanned(SchemaRegistryWriteResult<T> decision) {
-        Optional<SchemaRegistryException> ban = refusalOfNewIds.get();
+        Optional<SchemaRegistryException> ban = newIds.refusal();
         if (ban.isPresent() && decision.records().stream().anyMatch(SchemaRegistryRecord.Schema.class::isInstance)) {
             throw ban.get();
         }
@@ -120,11 +115,15 @@ public final class SchemaRegistryWriteService {
     /** Returns the former settings. */
     public Map<String, String> configure(Caller caller, SubjectConfigChange config) {
         new SubjectAuthorizer(caller).authorize(Operation.ALTER_CONFIGS, config.owner());
-        return change(
+        Map<String, String> previous = change(
                 caller,
                 config::decide,
                 former -> "set " + new TreeMap<>(config.changes()) + " for "
                         + config.owner().title());
+        if (config.allowsAllWrites()) {
+            newIds.resume();
+        }
+        return previous;
     }
 
     public SchemaTransfer.Outcome importAll(Caller caller, SchemaTransfer transfer) {

@@ -1,0 +1,55 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.schema.registry.SchemaIdJump;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.service.SchemaIdGate;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Stops new schema ids while a mirror copies schemas, and while the metadata pause them. Thread-safe. */
+record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) implements SchemaIdGate {
+    @Override
+    public Optional<SchemaRegistryException> refusal() {
+        ClusterImage image = session.image();
+        return MirrorSchemaCopiers.refusalOfNewIds(image)
+                .or(() -> image.areSchemaIdsPaused() ? Optional.of(paused()) : Optional.empty());
+    }
+
+    private static SchemaRegistryException paused() {
+        return SchemaRegistryErrorCode.NOT_PERMITTED.because("the registry gives no ids, because records may name ids"
+                + " that it lacks since a mirror's change-over or a restore; bring those schemas with \"lograft schema"
+                + " import\" if there are any, and then run \"lograft schema config --mode READWRITE\"");
+    }
+
+    /** The ids jump first, because the operator may have found only some of the schemas, or none. */
+    @Override
+    public void resume() {
+        ClusterImage image = session.image();
+        if (!image.areSchemaIdsPaused()) {
+            return;
+        }
+        if (image.supports(Feature.OFFSET_JUMPS)) {
+            var unused = store.change(SchemaIdJump.after(store.current(), 1)::decide);
+        }
+        MetadataCommandReply reply = session.submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.ALL_BROKERS,
+                        new TreeMap<>(),
+                        new TreeSet<>(Set.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())),
+                        false))
+                .join();
+        if (!reply.isOk()) {
+            throw SchemaRegistryErrorCode.STORE.because("the ids are still paused: " + reply.message());
+        }
+    }
+}

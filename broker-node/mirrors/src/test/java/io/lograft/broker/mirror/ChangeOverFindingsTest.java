@@ -1,0 +1,69 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.Mirror;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.mirror.ChangeOverActions.Problem;
+import io.lograft.broker.mirror.ModelChangeOver.Action;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicLink;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a change-over does about serious findings. The mirror copies no schemas. */
+final class ChangeOverFindingsTest {
+    private static final Problem SCHEMAS = new Problem("schemas-not-copied", "the mirror copies no schemas", true);
+    private static final Problem DENIALS = new Problem("denials-missing", "eve may read here", false);
+
+    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
+
+    @AfterEach
+    void endRuns() {
+        ModelChangeOver.endRuns();
+    }
+
+    @Test
+    void aPromotionChecksTheFrozenSourceAndLeavesItAsItWasIfItRefuses() {
+        model.problems = Optional.of(List.of(SCHEMAS, DENIALS));
+        model.accepted = Set.of(SCHEMAS.kind());
+        ModelChangeOver.Run run = model.promote().until(Action.CHECK);
+        assertThat(model.frozen).containsExactly("a", "b");
+
+        assertThat(run.failure())
+                .hasMessageContainingAll("eve may read here", "--accept denials-missing")
+                .hasMessageNotContaining("copies no schemas");
+        assertThat(model.frozen).isEmpty();
+        assertThat(model.states()).containsOnly(TopicLink.State.MIRRORING);
+        assertThat(model.areSchemaIdsPaused).isFalse();
+    }
+
+    @Test
+    void acceptedSchemasPauseTheIdsBeforeTheTopicsAreWritable() {
+        model.problems = Optional.of(List.of(SCHEMAS, DENIALS));
+        model.accepted = Set.of(SCHEMAS.kind(), DENIALS.kind());
+        ModelChangeOver.Run run = model.promote().until(Action.COMPLETE);
+
+        assertThat(model.areSchemaIdsPaused).isTrue();
+        assertThat(run.notes()).anyMatch(note -> note.contains("lograft schema import"));
+        assertThat(model.states()).containsOnly(TopicLink.State.PROMOTED);
+    }
+
+    @Test
+    void aFailoverStopsForNothingAndPausesTheIdsUnlessTheSourceIsKnownToHaveNoSchemas() {
+        assertThat(pausesIds(Optional.of(List.of(SCHEMAS)))).isTrue();
+        assertThat(pausesIds(Optional.empty())).isTrue();
+        assertThat(pausesIds(Optional.of(List.of(DENIALS)))).isFalse();
+    }
+
+    private static boolean pausesIds(Optional<List<Problem>> problems) {
+        ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
+        lost.isSourceDown = true;
+        lost.problems = problems;
+        lost.failOver().notes();
+        assertThat(lost.states()).containsOnly(TopicLink.State.FAILED_OVER);
+        return lost.areSchemaIdsPaused;
+    }
+}
