@@ -1,8 +1,8 @@
 package io.lograft.it.operations;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
@@ -195,7 +195,11 @@ class RecoveryPagesTest {
                     .hasMessageContaining("lograft schema import");
             page.type("schema import");
             page.type("schema config");
-            assertThat(cluster.admin().schemas().register("refunds-value", other).id()).isGreaterThan(10_000);
+            assertThat(cluster.admin()
+                            .schemas()
+                            .register("refunds-value", other)
+                            .id())
+                    .isGreaterThan(10_000);
         }
         page.type("resume-deletions");
         operator.sees("schema list", "orders-value");

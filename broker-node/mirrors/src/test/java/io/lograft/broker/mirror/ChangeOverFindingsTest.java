@@ -1,11 +1,11 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.metadata.command.Mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import java.util.List;
 import java.util.Optional;
