@@ -259,7 +259,8 @@ final class MirrorChecker {
                     Invariant.PROMOTION_LOSES_NOTHING,
                     source.group + " is at " + offset + " here, and at " + source.committed() + " at the source");
         }
-        if (ending.getGroupsAtRiskCount() > 0) {
+        if (ending.getGroupsAtRiskCount() > 0
+                || ending.getNotesList().stream().anyMatch(note -> note.startsWith("these groups start again"))) {
             run.tally().count(Tally.Event.MIRRORED_GROUP_AT_RISK);
         }
         offset.ifPresent(present -> positions.put(source.group, present));
