@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.types.TypeUtil;
@@ -198,11 +199,27 @@ final class IcebergRowBuilder {
         return row;
     }
 
-    /** Returns the ids of the columns that values of this type fill, and adds those that the table lacks. */
+    /** Returns the ids of the columns of this type's fields, also of dropped ones, and adds those that the table lacks. */
     List<Integer> columnIdsOf(TableValueType shape) throws IOException {
         return mappingOf(new Filling(values, shape, null))
                 .map(IcebergColumnMapping::columnIds)
                 .orElse(List.of());
+    }
+
+    /** Gives new columns to those fields of this type that would find one of these, whether or not it was dropped. */
+    void replaceColumns(TableValueType shape, Set<Integer> ids) throws IOException {
+        // A field that has had several types may find another of them next.
+        while (true) {
+            Optional<TableColumns> unlinked = mappingOf(new Filling(values, shape, null))
+                    .flatMap(mapping -> mapping.columnIds().stream()
+                            .filter(ids::contains)
+                            .findFirst()
+                            .map(mapping::withoutLinkTo));
+            if (unlinked.isEmpty()) {
+                return;
+            }
+            changeTo(unlinked.get());
+        }
     }
 
     /** Gives the names of this type's fields to the columns that they fill, if columns of former types have them. */

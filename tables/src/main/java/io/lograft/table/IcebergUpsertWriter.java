@@ -67,7 +67,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         storedCopy = state.copy().orElse(DatabaseCopyState.NEW);
         copy = new DatabaseCopyTracker(
                 storedCopy, id -> Optional.ofNullable(table.schema().findColumnName(id)));
-        reader = new RowChangeReader(decoder, writer.rows(), source, copy);
+        reader = new RowChangeReader(decoder, writer.rows(), source, copy, storedCopy);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.lograft.table.IcebergCommitRecordBuffer.Entry;
 import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.column.TableValueType;
 import io.lograft.table.commit.ChangeOrder;
+import io.lograft.table.commit.DatabaseCopyState;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.DecodingOutcome;
 import io.lograft.table.decode.TableRecordDecoder;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.iceberg.data.GenericRecord;
 
 /** Decodes the records of one round into the changes that they make to a table with one row for each key. */
@@ -40,17 +42,28 @@ final class RowChangeReader {
     private final UpsertSourceChecker source;
     private final DatabaseCopyTracker copy;
 
+    /**
+     * The columns that the source had lost at {@link #storedNewestUs}. Both are from the last commit, so a round that is
+     * repeated does not replace a column twice.
+     */
+    private final Set<Integer> formerColumnIds;
+
+    private final long storedNewestUs;
+
     /** The types of a database's rows for the table, by their decoded types. Rows of one schema must share an instance. */
     private final IdentityHashMap<TableValueType, TableValueType> rowShapes = new IdentityHashMap<>();
 
     private Optional<TableValueType> newestShape = Optional.empty();
 
     RowChangeReader(
-            TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source, DatabaseCopyTracker copy) {
+            TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source, DatabaseCopyTracker copy, DatabaseCopyState storedCopy) {
         this.decoder = decoder;
         this.rows = rows;
         this.source = source;
         this.copy = copy;
+        // The columns that one source table lacks are still those of the others.
+        formerColumnIds = source.source().hasOtherTables() ? Set.of() : Set.copyOf(storedCopy.formerColumnIds());
+        storedNewestUs = storedCopy.newest().timeUs();
     }
 
     /**
@@ -93,6 +106,9 @@ final class RowChangeReader {
         }
         DebeziumEnvelope envelope = meaning.envelope().get();
         TableValueType shape = rowShapeOf(envelope);
+        if (!formerColumnIds.isEmpty() && meaning.timeUs() > storedNewestUs) {
+            rows.replaceColumns(shape, formerColumnIds);
+        }
         if (copy.note(envelope, meaning.timeUs(), rows.columnIdsOf(shape))) {
             newestShape = Optional.of(shape);
         }

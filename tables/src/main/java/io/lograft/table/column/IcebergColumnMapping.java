@@ -26,7 +26,8 @@ public final class IcebergColumnMapping {
 
     private record Slot(int index, UnaryOperator<Object> fromField, int position, UnaryOperator<Object> conversion) {}
 
-    private record Fields(Types.StructType type, List<Slot> slots) {
+    /** The names of the fields are by the ids of their columns, which include the dropped ones. */
+    private record Fields(Types.StructType type, List<Slot> slots, Map<Integer, String> fieldNames) {
         void fill(GenericRecord row, Object[] values) {
             for (Slot slot : slots) {
                 Object value = values[slot.index()];
@@ -44,7 +45,6 @@ public final class IcebergColumnMapping {
     private final List<TableColumnLink> links = new ArrayList<>();
     private final Fields top;
     private final TableColumns needed;
-    private final Map<Integer, String> fieldNames = new LinkedHashMap<>();
     private final List<Integer> columnIds;
     private int lastId;
 
@@ -56,22 +56,22 @@ public final class IcebergColumnMapping {
         lastId = table.lastId();
         top = fields(TableColumnLink.TOP, table.schema().asStruct(), shape, "");
         needed = table.with(top.type(), lastId, links);
-        for (Slot slot : top.slots()) {
-            fieldNames.put(
-                    top.type().fields().get(slot.position()).fieldId(),
-                    shape.fields().get(slot.index()).name());
-        }
-        columnIds = List.copyOf(fieldNames.keySet());
+        columnIds = List.copyOf(top.fieldNames().keySet());
     }
 
-    /** Returns the ids of the top-level columns that the value fills, in the order of its fields. */
+    /** Returns the ids of the top-level columns of the value's fields, in their order. Some may have been dropped. */
     public List<Integer> columnIds() {
         return columnIds;
     }
 
     /** Returns the table's columns after each field's present column has taken the name of the field's former one. */
     public TableColumns withNamesOfFields() {
-        return RetypedColumnRenamer.renamed(table, fieldNames);
+        return FormerColumnRenamer.renamed(table, top.fieldNames());
+    }
+
+    /** Returns the table's columns after the field of one of the {@link #columnIds} has given that column up. */
+    public TableColumns withoutLinkTo(int id) {
+        return FormerColumnRenamer.unlinked(table, id, top.fieldNames().get(id));
     }
 
     /** Returns the columns that the table must have first. It is the given object if the table has them. */
@@ -114,6 +114,7 @@ public final class IcebergColumnMapping {
         List<Integer> ids =
                 type.fields().stream().map(Types.NestedField::fieldId).toList();
         List<Slot> slots = new ArrayList<>();
+        Map<Integer, String> fieldNames = new LinkedHashMap<>();
         for (int at = 0; at < found.length; at++) {
             TableValueType.Field field = adapted.get(at).field();
             int position = found[at] == null ? columns.size() : ids.indexOf(found[at].id());
@@ -123,6 +124,9 @@ public final class IcebergColumnMapping {
                         : update(columns, position, found[at], field, prefix);
                 slots.add(new Slot(indexes.get(at), adapted.get(at).fromValue(), position, conversion));
             }
+            fieldNames.put(
+                    found[at] == null ? columns.get(position).fieldId() : found[at].id(),
+                    shape.fields().get(indexes.get(at)).name());
         }
         String recordName = topLevel.map(branch -> (TableValueType.Struct) branch.shape())
                 .orElse(shape)
@@ -131,7 +135,7 @@ public final class IcebergColumnMapping {
             // The last link is that of the last slot.
             links.add(links.removeLast().withAlias(TableColumnLink.aliasOfRecord(recordName)));
         }
-        return new Fields(Types.StructType.of(columns), slots);
+        return new Fields(Types.StructType.of(columns), slots, fieldNames);
     }
 
     /** No file can be written while two columns have one name in Parquet, so the newer one has no values yet. */

@@ -226,6 +226,17 @@ public final class TableColumns {
                         text);
     }
 
+    /** Returns the columns without the link of a dropped column, so that its field gets a new one. */
+    TableColumns withoutLink(int id) {
+        SortedMap<Integer, TableColumnLink> others = new TreeMap<>(links);
+        others.remove(id);
+        return new TableColumns(schema, lastId, partitionNames, naming, encode(others));
+    }
+
+    TableColumnLink linkOf(int id) {
+        return links.get(id);
+    }
+
     /** Returns the columns with those of the values before the metadata columns, and otherwise in the same order. */
     public TableColumns withValuesFirst() {
         List<Types.NestedField> sorted = schema.columns().stream()

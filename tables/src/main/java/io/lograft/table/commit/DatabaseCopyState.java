@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * What a table of Debezium's changes knows about its source, and why it may differ from it. All times are those at
  * which Debezium captured the changes.
  *
+ * @param formerColumnIds the columns that the source's row has had, but has lost, in ascending order
  * @param snapshotUs the time of the newest record of any snapshot
  * @param formerRowsSinceUs the time since which updates have had their former rows, or {@link Long#MAX_VALUE}
  * @param doubts ordered by their times. The last one stays after its rows have gone, because another partition may
@@ -20,9 +21,10 @@ import java.util.stream.Stream;
  * @param unconfirmedRows how many rows are not newer than the last doubt
  */
 public record DatabaseCopyState(
-        Change newest, long snapshotUs, long formerRowsSinceUs, List<Doubt> doubts, long unconfirmedRows) {
+        Change newest, List<Integer> formerColumnIds, long snapshotUs, long formerRowsSinceUs, List<Doubt> doubts, long unconfirmedRows) {
     public static final DatabaseCopyState NEW = new DatabaseCopyState(
             new Change(ChangeOrder.NO_TIME, Phase.STREAM, List.of()),
+            List.of(),
             ChangeOrder.NO_TIME,
             Long.MAX_VALUE,
             List.of(),
@@ -39,7 +41,8 @@ public record DatabaseCopyState(
     /**
      * What a change shows of its source table.
      *
-     * @param columnIds the table's columns for the source's columns, in the source's order; empty if they are unknown
+     * @param columnIds the table's columns for the source's columns, in the source's order; empty if they are unknown.
+     *     They include those that the table's owner has dropped
      */
     public record Change(long timeUs, Phase phase, List<Integer> columnIds) {}
 
@@ -74,6 +77,7 @@ public record DatabaseCopyState(
         json.addProperty("time", newest.timeUs());
         json.addProperty("phase", newest.phase().name());
         json.addProperty("columns", asRanges(newest.columnIds()));
+        json.addProperty("formerColumns", asRanges(formerColumnIds));
         json.addProperty("snapshot", snapshotUs);
         json.addProperty("formerRows", formerRowsSinceUs);
         JsonArray all = new JsonArray();
@@ -109,6 +113,7 @@ public record DatabaseCopyState(
                         json.get("time").getAsLong(),
                         Phase.valueOf(json.get("phase").getAsString()),
                         idsIn(json.get("columns").getAsString())),
+                idsIn(json.get("formerColumns").getAsString()),
                 json.get("snapshot").getAsLong(),
                 json.get("formerRows").getAsLong(),
                 json.getAsJsonArray("doubts").asList().stream()

@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,6 +34,7 @@ public final class DatabaseCopyTracker {
 
     private final IntFunction<Optional<String>> columnNames;
     private final List<Doubt> doubts;
+    private final SortedSet<Integer> formerColumnIds;
     private Change newest;
     private long snapshotUs;
     private long formerRowsSinceUs;
@@ -45,6 +48,7 @@ public final class DatabaseCopyTracker {
     public DatabaseCopyTracker(DatabaseCopyState stored, IntFunction<Optional<String>> columnNames) {
         this.columnNames = columnNames;
         doubts = new ArrayList<>(stored.doubts());
+        formerColumnIds = new TreeSet<>(stored.formerColumnIds());
         newest = stored.newest();
         snapshotUs = stored.snapshotUs();
         formerRowsSinceUs = stored.formerRowsSinceUs();
@@ -79,6 +83,9 @@ public final class DatabaseCopyTracker {
         }
         if (!earlier.columnIds().isEmpty() && !earlier.columnIds().equals(later.columnIds())) {
             changeOfColumns(namesOf(earlier), namesOf(later)).ifPresent(cause -> doubt(cause, earlier.timeUs()));
+            earlier.columnIds().stream()
+                    .filter(id -> !later.columnIds().contains(id))
+                    .forEach(formerColumnIds::add);
         }
     }
 
@@ -201,6 +208,9 @@ public final class DatabaseCopyTracker {
                 .filter(doubt ->
                         doubt.mayLackRows() || unconfirmed.getMin() <= doubt.upToUs() || doubt.equals(all.getLast()))
                 .toList();
-        return new DatabaseCopyState(newest, snapshotUs, formerRowsSinceUs, open, unconfirmed.getCount());
+        List<Integer> former = formerColumnIds.stream()
+                .filter(id -> !newest.columnIds().contains(id))
+                .toList();
+        return new DatabaseCopyState(newest, former, snapshotUs, formerRowsSinceUs, open, unconfirmed.getCount());
     }
 }
