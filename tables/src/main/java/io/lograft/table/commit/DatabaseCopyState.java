@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * which Debezium captured the changes.
  *
  * @param formerColumnIds the columns that the source's row has had, but has lost, in ascending order
- * @param snapshotUs the time of the newest record of any snapshot
+ * @param snapshotUs the time at which the newest snapshot has begun. An incremental one does not mark its start, so
+ *     each of its records counts
  * @param formerRowsSinceUs the time since which updates have had their former rows, or {@link Long#MAX_VALUE}
  * @param doubts ordered by their times. The last one stays after its rows have gone, because another partition may
  *     still have older records

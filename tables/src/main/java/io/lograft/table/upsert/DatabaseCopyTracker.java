@@ -38,6 +38,10 @@ public final class DatabaseCopyTracker {
     private Change newest;
     private long snapshotUs;
     private long formerRowsSinceUs;
+
+    /** The newest change after which the next one has ended a snapshot, as if that had only one row. */
+    private long beforeOneRowSnapshotUs = ChangeOrder.NO_TIME;
+
     private long truncationUs = ChangeOrder.NO_TIME;
 
     /**
@@ -61,7 +65,12 @@ public final class DatabaseCopyTracker {
             doubtSnapshot(timeUs - 1);
         }
         switch (envelope.operation()) {
-            case "r" -> snapshotUs = Math.max(snapshotUs, timeUs);
+            case "r" -> {
+                // The other records of a full snapshot may be all that the topic still has of it.
+                if (change.phase() == Phase.SNAPSHOT_START || change.phase() == Phase.STREAM) {
+                    snapshotUs = Math.max(snapshotUs, timeUs);
+                }
+            }
             case "u" -> formerRowsSinceUs = Math.min(formerRowsSinceUs, timeUs);
             case "t" -> truncationUs = Math.max(truncationUs, timeUs);
             default -> {}
@@ -80,6 +89,9 @@ public final class DatabaseCopyTracker {
         boolean isOutsideSnapshot = earlier.phase() == Phase.STREAM || earlier.phase() == Phase.SNAPSHOT_END;
         if (isOutsideSnapshot && later.phase() != Phase.STREAM && earlier.timeUs() < later.timeUs()) {
             doubtSnapshot(earlier.timeUs());
+            if (later.phase() == Phase.SNAPSHOT_END) {
+                beforeOneRowSnapshotUs = Math.max(beforeOneRowSnapshotUs, earlier.timeUs());
+            }
         }
         if (!earlier.columnIds().isEmpty() && !earlier.columnIds().equals(later.columnIds())) {
             changeOfColumns(namesOf(earlier), namesOf(later)).ifPresent(cause -> doubt(cause, earlier.timeUs()));
@@ -197,12 +209,13 @@ public final class DatabaseCopyTracker {
      * @param unconfirmed the times of the rows up to {@link #unconfirmedUpToUs} that the table has after the round
      */
     public DatabaseCopyState state(LongSummaryStatistics unconfirmed) {
+        long startUs = snapshotStartUs();
         List<Doubt> all = lastingDoubts()
                 .map(doubt -> new Doubt(
                         doubt.cause(),
                         doubt.upToUs(),
                         doubt.voidAfterUs(),
-                        doubt.mayLackRows() && snapshotUs <= doubt.upToUs()))
+                        doubt.mayLackRows() && startUs <= doubt.upToUs()))
                 .toList();
         List<Doubt> open = all.stream()
                 .filter(doubt ->
@@ -211,6 +224,13 @@ public final class DatabaseCopyTracker {
         List<Integer> former = formerColumnIds.stream()
                 .filter(id -> !newest.columnIds().contains(id))
                 .toList();
-        return new DatabaseCopyState(newest, former, snapshotUs, formerRowsSinceUs, open, unconfirmed.getCount());
+        return new DatabaseCopyState(newest, former, startUs, formerRowsSinceUs, open, unconfirmed.getCount());
+    }
+
+    /** A snapshot has only one row if no record is missing between its last one and the change before it. */
+    private long snapshotStartUs() {
+        boolean hasOneRow = beforeOneRowSnapshotUs != ChangeOrder.NO_TIME
+                && doubts.stream().noneMatch(doubt -> doubt.mayLackRows() && doubt.upToUs() >= beforeOneRowSnapshotUs);
+        return hasOneRow ? Math.max(snapshotUs, beforeOneRowSnapshotUs + 1) : snapshotUs;
     }
 }
