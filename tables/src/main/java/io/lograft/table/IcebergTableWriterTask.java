@@ -110,8 +110,7 @@ final class IcebergTableWriterTask implements Runnable {
         source = new TableSourceTopicReader(setup.cluster(), topic, setup.memory());
         layout = new IcebergTableLayout(job.partitioning(), job.tableProperties());
         decoding = new TableRecordDecoder(setup.registry(), topic, job.subjectOf(topic), job.decoding());
-        report = new IcebergTableTaskReport(
-                IcebergTableStatus.unread(job.destination().nameOf(job.tableOf(topic))), Map.of());
+        report = IcebergTableTaskReport.unread(job.destination().nameOf(job.tableOf(topic)));
         upkeep = new IcebergTableUpkeep(setup, topic, source, decoding, layout, this::isStopping);
     }
 
@@ -513,6 +512,6 @@ final class IcebergTableWriterTask implements Runnable {
                         table.rowCount(),
                         position.errorRows(),
                         table.lastCommit()),
-                position.origin().equals(topicState.origin()) ? position.marks() : Map.of());
+                position.origin().equals(topicState.origin()) ? position.marks() : Map.of(), true);
     }
 }

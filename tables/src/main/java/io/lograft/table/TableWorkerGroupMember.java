@@ -99,12 +99,9 @@ final class TableWorkerGroupMember implements AutoCloseable {
                 report.marks().isEmpty() ? member.committed(Set.copyOf(partitions)) : Map.of();
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (TopicPartition partition : partitions) {
-            TableSourceOffset mark = report.marks()
-                    .getOrDefault(
-                            partition.partition(),
-                            TableSourceOffset.at(former.getOrDefault(partition, OffsetAndMetadata.of(0))
-                                    .offset()));
-            String note = partition.partition() == 0 ? report.note().encoded() : "";
+            OffsetAndMetadata stored = former.getOrDefault(partition, OffsetAndMetadata.of(0));
+            TableSourceOffset mark = report.marks().getOrDefault(partition.partition(), TableSourceOffset.at(stored.offset()));
+            String note = partition.partition() == 0 ? report.noteAfter(stored.metadata()).encoded() : "";
             offsets.put(partition, new OffsetAndMetadata(mark.offset(), mark.epoch(), note));
         }
         return offsets;

@@ -68,6 +68,10 @@ public record IcebergTableStatus(
         return new IcebergTableStatus(table, next, why, difference, rows, errorRows, lastCommit);
     }
 
+    public IcebergTableStatus withDifference(String next) {
+        return new IcebergTableStatus(table, state, reason, next, rows, errorRows, lastCommit);
+    }
+
     public String encoded() {
         return Json.write(new IcebergTableStatus(
                 cut(table, TABLE_CHARS_MAX),
