@@ -163,7 +163,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private Optional<DatabaseCopyState> copyAfter(NewestChanges changes, IcebergRowDelta delta) throws IOException {
         if (state.copy().isEmpty()
                 && !state.isUnreviewedCopy()
-                && reader.newestShape().isEmpty()) {
+                && !reader.hasSeenDatabase()) {
             return Optional.empty();
         }
         changes.collision().ifPresent(copy::noteMissedDeletion);

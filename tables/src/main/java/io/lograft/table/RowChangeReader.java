@@ -54,6 +54,7 @@ final class RowChangeReader {
     private final IdentityHashMap<TableValueType, TableValueType> rowShapes = new IdentityHashMap<>();
 
     private Optional<TableValueType> newestShape = Optional.empty();
+    private boolean hasSeenDatabase;
 
     RowChangeReader(
             TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source, DatabaseCopyTracker copy, DatabaseCopyState storedCopy) {
@@ -91,13 +92,29 @@ final class RowChangeReader {
 
     private void requireWholeRow(Entry record, Meaning meaning) throws InvalidRecordException {
         if (meaning.envelope().isPresent()) {
+            hasSeenDatabase = true;
             WholeRowChecker.checkChange(meaning.envelope().get());
         } else if (meaning.row() != null) {
-            WholeRowChecker.checkPlainRow(meaning.row().row(), headerOf(record, DebeziumEnvelope.CONNECTOR_HEADER));
-            if (!decoder.ignoresSchemaIds()) {
-                WholeRowChecker.checkText(meaning.row().row());
-            }
+            refuseMisconfiguredDebezium(record, meaning.row().row());
+            WholeRowChecker.checkValues(meaning.row().row());
         }
+    }
+
+    private void refuseMisconfiguredDebezium(Entry record, DecodedTableRow row) throws InvalidRecordException {
+        try {
+            WholeRowChecker.checkUnwrapping(row, headerOf(record, DebeziumEnvelope.CONNECTOR_HEADER));
+            if (!decoder.ignoresSchemaIds()) {
+                WholeRowChecker.checkText(row);
+            }
+        } catch (InvalidRecordException ofDebezium) {
+            hasSeenDatabase = true;
+            throw ofDebezium;
+        }
+    }
+
+    /** Returns true if this round has had one of Debezium's changes, even if that was refused. */
+    boolean hasSeenDatabase() {
+        return hasSeenDatabase;
     }
 
     private void track(Entry record, Meaning meaning) throws IOException {
@@ -197,7 +214,10 @@ final class RowChangeReader {
         DecodedTableRow values =
                 outcome.isEmpty() ? null : decoded("key", outcome.get()).row();
         RowKey key = values == null ? RowKey.ofBytes(record.key()) : RowKey.of(values);
-        source.checkKey(key, values == null ? "" : values.typeName());
+        // A tombstone may be all that is left of skipped records, and has no row to delete in a table without keys.
+        if (source.hasKeys() || meaning.kind() != RowChange.Kind.TOMBSTONE) {
+            source.checkKey(key, values == null ? "" : values.typeName());
+        }
         return key.bytes();
     }
 

@@ -24,8 +24,12 @@ public final class UpsertSourceChecker {
         return new UpsertSource(keyForm, keyType, table, hasOtherTables);
     }
 
+    public boolean hasKeys() {
+        return !keyForm.isEmpty();
+    }
+
     public boolean hasKeysWithSchema() {
-        return !keyForm.isEmpty() && !keyForm.equals(RowKey.NO_SCHEMA);
+        return hasKeys() && !keyForm.equals(RowKey.NO_SCHEMA);
     }
 
     /**

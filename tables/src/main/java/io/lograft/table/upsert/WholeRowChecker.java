@@ -29,19 +29,19 @@ public final class WholeRowChecker {
     }
 
     /**
-     * Checks a value that is no envelope. Stream processors pass the connector's header on to their own results, so
+     * Throws if a value is a row that was taken out of PostgreSQL's envelope. Stream processors pass the connector's header on to their own results, so
      * only the schema's name shows that it is still Debezium's row.
      */
-    public static void checkPlainRow(DecodedTableRow row, Optional<String> connector) throws InvalidRecordException {
+    public static void checkUnwrapping(DecodedTableRow row, Optional<String> connector) throws InvalidRecordException {
         if (connector.filter(DebeziumEnvelope.POSTGRESQL::equals).isPresent()
                 && (row.title().endsWith(".Value") || row.typeName().endsWith(".Value"))) {
             throw new InvalidRecordException("it is a row of PostgreSQL without Debezium's envelope, so it may lack"
                     + " large values; remove the transformation ExtractNewRecordState, " + SET_IDENTITY + THEN);
         }
-        checkValues(row);
     }
 
-    private static void checkValues(DecodedTableRow row) throws InvalidRecordException {
+    /** Throws if the row has a placeholder. */
+    public static void checkValues(DecodedTableRow row) throws InvalidRecordException {
         for (Map.Entry<String, Object> field :
                 DebeziumEnvelope.fieldsOf(row.shape(), row.value()).entrySet()) {
             if (UnavailableValue.is(field.getValue())) {
