@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.DataFile;
@@ -46,6 +45,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private final UpsertSourceChecker source;
     private final DatabaseCopyState storedCopy;
     private final DatabaseCopyTracker copy;
+    private final UnconfirmedRowCounter unconfirmed;
     private final RowChangeReader reader;
     private final SkippedRecords skipped = new SkippedRecords();
 
@@ -67,6 +67,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
         storedCopy = state.copy().orElse(DatabaseCopyState.NEW);
         copy = new DatabaseCopyTracker(
                 storedCopy, id -> Optional.ofNullable(table.schema().findColumnName(id)));
+        unconfirmed = new UnconfirmedRowCounter(storedCopy, state.rows());
         reader = new RowChangeReader(decoder, writer.rows(), source, copy, storedCopy);
     }
 
@@ -143,7 +144,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
     private Written write(List<Entry> records, NewestChanges changes, TableCommitOffsets offsets) throws IOException {
         layout.applyPartitioningTo(table);
         IcebergRowDelta delta = new IcebergRowDelta(table, now);
-        delta.deleteReplacedRows(changes);
+        delta.deleteReplacedRows(changes, unconfirmed::noteDeletedRow);
         delta.addRows(writeRows(records, changes.rows()));
         // With a single partition, no older record can follow a deletion.
         if (topic.partitionCount() > 1) {
@@ -167,14 +168,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
             return Optional.empty();
         }
         changes.collision().ifPresent(copy::noteMissedDeletion);
-        long upToUs = copy.unconfirmedUpToUs();
-        boolean mayHaveSome = storedCopy.unconfirmedRows() > 0 || upToUs > storedCopy.unconfirmedUpToUs();
-        LongSummaryStatistics times = mayHaveSome ? delta.timesOfRowsUpTo(upToUs) : new LongSummaryStatistics();
-        changes.rows().stream()
-                .mapToLong(change -> change.order().timeUs())
-                .filter(timeUs -> timeUs != ChangeOrder.NO_TIME && timeUs <= upToUs)
-                .forEach(times);
-        return Optional.of(copy.state(times));
+        return Optional.of(copy.state(unconfirmed.count(copy.unconfirmedUpToUs(), delta, changes.rows())));
     }
 
     private List<RowChange> changesOf(List<Entry> records) throws IOException {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
@@ -63,8 +64,12 @@ public final class IcebergRowDelta {
         base = table.currentSnapshot();
     }
 
-    /** Shows the changes what the table has of their keys, and deletes the rows that they replace. Call it once. */
-    public void deleteReplacedRows(NewestChanges changes) throws IOException {
+    /**
+     * Shows the changes what the table has of their keys, and deletes the rows that they replace. Call it once.
+     *
+     * @param deletedTimes gets the change time of each deleted row
+     */
+    public void deleteReplacedRows(NewestChanges changes, LongConsumer deletedTimes) throws IOException {
         if (base == null) {
             return;
         }
@@ -79,7 +84,7 @@ public final class IcebergRowDelta {
                 if (IcebergDataFileName.isOfDeletedKeys(task.file())) {
                     noteDeletedKeys(task.file(), keys, changes);
                 } else if (changes.truncates() || !keys.isEmpty()) {
-                    deleteIn(task, changes.truncates() ? Expressions.alwaysTrue() : rangeOf(keys), changes);
+                    deleteIn(task, changes.truncates() ? Expressions.alwaysTrue() : rangeOf(keys), changes, deletedTimes);
                 }
             }
         }
@@ -111,7 +116,7 @@ public final class IcebergRowDelta {
         }
     }
 
-    private void deleteIn(FileScanTask task, Expression rowGroups, NewestChanges changes) throws IOException {
+    private void deleteIn(FileScanTask task, Expression rowGroups, NewestChanges changes, LongConsumer deletedTimes) throws IOException {
         DataFile file = task.file().copyWithoutStats();
         // Most files that may have a key have none, and their delete files need not be read.
         PositionDeleteIndex deleted = null;
@@ -126,6 +131,7 @@ public final class IcebergRowDelta {
                 }
                 if (!deleted.isDeleted(rows.position()) && changes.replaces(rows.key(), rows.order())) {
                     deleted.delete(rows.position());
+                    deletedTimes.accept(rows.order().timeUs());
                     deletedErrorRows += rows.hasError() ? 1 : 0;
                     hasDeleted = true;
                 }

@@ -8,7 +8,6 @@ import io.lograft.table.commit.DatabaseCopyState.Phase;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -27,6 +26,13 @@ import java.util.stream.Stream;
  * <p>The changes may come in any order, because each is compared with the newest one so far.
  */
 public final class DatabaseCopyTracker {
+    /**
+     * The unconfirmed rows of a table.
+     *
+     * @param fromUs no such row is older
+     */
+    public record Unconfirmed(long rows, long fromUs) {}
+
     /** The table's status has room for so many causes of this length. */
     private static final int DOUBTS_MAX = 3;
 
@@ -206,9 +212,9 @@ public final class DatabaseCopyTracker {
     /**
      * Returns the state to commit.
      *
-     * @param unconfirmed the times of the rows up to {@link #unconfirmedUpToUs} that the table has after the round
+     * @param unconfirmed the rows up to {@link #unconfirmedUpToUs} that the table has after the round
      */
-    public DatabaseCopyState state(LongSummaryStatistics unconfirmed) {
+    public DatabaseCopyState state(Unconfirmed unconfirmed) {
         long startUs = snapshotStartUs();
         List<Doubt> all = lastingDoubts()
                 .map(doubt -> new Doubt(
@@ -219,12 +225,12 @@ public final class DatabaseCopyTracker {
                 .toList();
         List<Doubt> open = all.stream()
                 .filter(doubt ->
-                        doubt.mayLackRows() || unconfirmed.getMin() <= doubt.upToUs() || doubt.equals(all.getLast()))
+                        doubt.mayLackRows() || unconfirmed.fromUs() <= doubt.upToUs() || doubt.equals(all.getLast()))
                 .toList();
         List<Integer> former = formerColumnIds.stream()
                 .filter(id -> !newest.columnIds().contains(id))
                 .toList();
-        return new DatabaseCopyState(newest, former, startUs, formerRowsSinceUs, open, unconfirmed.getCount());
+        return new DatabaseCopyState(newest, former, startUs, formerRowsSinceUs, open, unconfirmed.rows());
     }
 
     /** A snapshot has only one row if no record is missing between its last one and the change before it. */
