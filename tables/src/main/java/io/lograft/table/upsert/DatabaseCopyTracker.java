@@ -142,13 +142,16 @@ public final class DatabaseCopyTracker {
         }
     }
 
-    /** Notes an insert for a key that has a row. The deletion between them may be a truncation that is still unread. */
+    /**
+     * Notes an insert for a key that has a row. The deletion between them may be a truncation that is still unread. With a
+     * deferrable primary key, that deletion follows the insert, and removes a row that the source still has.
+     */
     public void noteMissedDeletion(NewestChanges.Collision collision) {
         add(new Doubt(
                 "a key that has a row was inserted again, as after DROP TABLE",
                 collision.insertUs() - 1,
                 collision.rowUs(),
-                false));
+                true));
     }
 
     /** Notes the newest row and the columns of a table that Lograft 0.8.0 has written. Call it before any change. */
