@@ -512,6 +512,7 @@ final class IcebergTableWriterTask implements Runnable {
                         table.rowCount(),
                         position.errorRows(),
                         table.lastCommit()),
-                position.origin().equals(topicState.origin()) ? position.marks() : Map.of(), true);
+                position.origin().equals(topicState.origin()) ? position.marks() : Map.of(),
+                true);
     }
 }

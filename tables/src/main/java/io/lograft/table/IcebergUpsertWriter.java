@@ -162,9 +162,7 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
 
     /** Returns empty for a table that has had none of Debezium's changes. Its source is the topic itself. */
     private Optional<DatabaseCopyState> copyAfter(NewestChanges changes, IcebergRowDelta delta) throws IOException {
-        if (state.copy().isEmpty()
-                && !state.isUnreviewedCopy()
-                && !reader.hasSeenDatabase()) {
+        if (state.copy().isEmpty() && !state.isUnreviewedCopy() && !reader.hasSeenDatabase()) {
             return Optional.empty();
         }
         changes.collision().ifPresent(copy::noteMissedDeletion);

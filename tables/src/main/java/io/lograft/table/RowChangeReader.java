@@ -57,7 +57,11 @@ final class RowChangeReader {
     private boolean hasSeenDatabase;
 
     RowChangeReader(
-            TableRecordDecoder decoder, IcebergRowBuilder rows, UpsertSourceChecker source, DatabaseCopyTracker copy, DatabaseCopyState storedCopy) {
+            TableRecordDecoder decoder,
+            IcebergRowBuilder rows,
+            UpsertSourceChecker source,
+            DatabaseCopyTracker copy,
+            DatabaseCopyState storedCopy) {
         this.decoder = decoder;
         this.rows = rows;
         this.source = source;

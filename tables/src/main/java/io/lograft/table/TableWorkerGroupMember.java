@@ -100,8 +100,11 @@ final class TableWorkerGroupMember implements AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (TopicPartition partition : partitions) {
             OffsetAndMetadata stored = former.getOrDefault(partition, OffsetAndMetadata.of(0));
-            TableSourceOffset mark = report.marks().getOrDefault(partition.partition(), TableSourceOffset.at(stored.offset()));
-            String note = partition.partition() == 0 ? report.noteAfter(stored.metadata()).encoded() : "";
+            TableSourceOffset mark =
+                    report.marks().getOrDefault(partition.partition(), TableSourceOffset.at(stored.offset()));
+            String note = partition.partition() == 0
+                    ? report.noteAfter(stored.metadata()).encoded()
+                    : "";
             offsets.put(partition, new OffsetAndMetadata(mark.offset(), mark.epoch(), note));
         }
         return offsets;

@@ -128,6 +128,67 @@ class DatabaseCopyTest {
         assertThat(rig.rows()).containsExactly("id=1 at=1970-01-02", "id=2 at__old=1970-01-01T00:00");
     }
 
+    @Test
+    void aColumnThatTheOwnerDropsStaysAwayWhileTheSourceHasIt() throws IOException {
+        insert(1);
+        rig.commit();
+        rig.setup.lake.table().updateSchema().deleteColumn("b").commit();
+        for (int round = 0; round < 3; round++) {
+            send("u", 1, "", "'b':'private'");
+            assertThat(rig.rows()).containsExactly("id=1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aColumnThatTheSourceAddsAgainIsANewOne(boolean ownerDropsIt) throws IOException {
+        send("c", 1, "", "'b':'private'");
+        columns = columns("a:string");
+        insert(2);
+        rig.commit();
+        rig.review(Optional.of(UnconfirmedRows.KEEP));
+        if (ownerDropsIt) {
+            rig.setup.lake.table().updateSchema().deleteColumn("b").commit();
+        }
+
+        columns = columns("a:string b:string");
+        send("c", 3, "", "'b':'new'");
+        // A round that fails after its change of the columns is repeated.
+        assertThat(rig.write(partition -> Integer.MAX_VALUE)).isPresent();
+
+        assertThat(rig.difference()).startsWith("2 rows may differ").endsWith("(b)");
+        assertThat(rig.rows()).containsExactly(ownerDropsIt ? "id=1" : "id=1 b__old=private", "id=2", "id=3 b=new");
+        assertThat(rig.setup.lake.table().schema().findField("b__old_2")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"string, \"7\", 7", "boolean, true, true"})
+    void aColumnIsRetypedAgainAfterTheOwnerHasDroppedItsFormerValues(String type, String json, String value)
+            throws IOException {
+        send("c", 1, "", "'b':'x'");
+        rig.commit();
+        columns = columns("a:string b:int32");
+        send("u", 1, "", "'b':2");
+        rig.commit();
+        rig.setup.lake.table().updateSchema().deleteColumn("b__old").commit();
+
+        columns = columns("a:string b:" + type);
+        send("r", 1, "'snapshot':'incremental'", "'b':" + json);
+
+        assertThat(rig.rows()).containsExactly("id=1 b=" + value);
+    }
+
+    @Test
+    void sourceTablesWithDifferentColumnsShareThem() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            columns = columns(id == 2 ? "a:string" : "a:string b:string");
+            send("c", id, id == 2 ? "'table':'west'" : "'table':'east'", id == 2 ? "" : "'b':'x'");
+            rig.commit();
+        }
+
+        assertThat(rig.rows()).containsExactly("id=1 b=x", "id=2", "id=3 b=x");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a", "bucket(2, a)"})
     void aRetypedColumnStopsOnlyATableThatIsPartitionedByItsValues(String partitioning) throws IOException {
@@ -169,6 +230,98 @@ class DatabaseCopyTest {
         fullSnapshot(2);
 
         assertThat(rig.difference()).startsWith("1 row may differ");
+
+        rig.review(Optional.of(UnconfirmedRows.DELETE));
+        assertThat(rig.rows()).containsExactly("id=2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 3", "true, 6"})
+    void theRestOfASnapshotWhoseStartIsLostIsNoCure(boolean hasBegun, int firstKeptId) throws IOException {
+        if (hasBegun) {
+            insert(1);
+            rig.commit();
+        }
+        for (int id = 1; id <= 6; id++) {
+            if (id == firstKeptId) {
+                rig.deleteRecords(0);
+                rig.deleteRecords(1);
+            }
+            send("r", id, "'snapshot':'" + (id == 1 ? "first" : id == 6 ? "last" : "true") + "'", "");
+        }
+        rig.commit();
+        assertThatThrownBy(() -> rig.review(Optional.of(UnconfirmedRows.DELETE)))
+                .hasMessageContaining("take a snapshot");
+
+        for (int id = 1; id <= 6; id++) {
+            send("u", id, "", "");
+        }
+        assertThat(rig.difference()).startsWith("the table may lack rows");
+
+        fullSnapshot(1, 2, 3, 4, 5, 6);
+        assertThat(rig.difference()).isEmpty();
+    }
+
+    @Test
+    void jsonWithoutSchemasIsCuredBySkippingItAndASnapshot() throws IOException {
+        byte[] key = DebeziumRecords.bytes("{'id':9}");
+        byte[] deletion = DebeziumRecords.bytes("{'before':{'id':9},'after':null,'source':{},'op':'d','ts_ms':1}");
+        rig.produce(1, 1, key, deletion, List.of());
+        rig.produce(1, 1, key, null, List.of());
+        rig.setup.skipsInvalid = true;
+        String afterSkipping = rig.difference();
+        rig.setup.skipsInvalid = false;
+        incrementalSnapshot(1, 2, 3);
+
+        assertThat(rig.rows()).containsExactly("id=1", "id=2", "id=3");
+        assertThat(rig.difference()).isEmpty();
+        assertThat(afterSkipping).endsWith("records were skipped");
+    }
+
+    @Test
+    void theUnconfirmedRowsAreNotReadAgainByEachCommit() throws IOException {
+        insert(1, 2);
+        rig.commit();
+        String oldFile = rig.files().getFirst().file().location();
+        insert(3, 4);
+        columns = columns("a:string");
+        insert(5);
+        assertThat(rig.difference()).startsWith("4 rows may differ");
+
+        rig.setup.lake.delete(oldFile);
+        send("u", 3, "", "");
+
+        assertThat(rig.difference()).startsWith("3 rows may differ");
+    }
+
+    @Test
+    void theUnconfirmedRowsThatTheOwnerDeletesAreNoLongerCounted() throws IOException {
+        insert(1, 2);
+        rig.commit();
+        String oldFile = rig.files().getFirst().file().location();
+        columns = columns("a:string");
+        insert(3);
+        assertThat(rig.difference()).startsWith("2 rows may differ");
+
+        rig.setup.lake.table().newDelete().deleteFile(oldFile).commit();
+        insert(4);
+
+        assertThat(rig.difference()).isEmpty();
+    }
+
+    @Test
+    void keysThatAreExchangedInOneStatementShowUntilASnapshot() throws IOException {
+        insert(1, 2);
+        rig.commit();
+        // With a deferrable primary key, the second deletion is that of the former row 2.
+        send("d", 1, "", "");
+        insert(2);
+        send("d", 2, "", "");
+        insert(1);
+        assertThat(rig.difference()).startsWith("the table may lack rows");
+
+        incrementalSnapshot(1, 2);
+        assertThat(rig.difference()).isEmpty();
     }
 
     @Test

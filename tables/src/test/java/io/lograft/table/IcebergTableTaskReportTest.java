@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class IcebergTableTaskReportTest {
     private static final IcebergTableStatus GOOD = IcebergTableStatus.unread("customers");
-    private static final String STORED = GOOD.withDifference("2 rows may differ").encoded();
+    private static final String STORED =
+            GOOD.withDifference("2 rows may differ").encoded();
 
     @Test
     void aDifferenceStaysUntilTheTableIsLoaded() {
@@ -17,6 +18,7 @@ class IcebergTableTaskReportTest {
 
         assertThat(waiting.noteAfter(STORED)).isEqualTo(waiting.note().withDifference("2 rows may differ"));
         assertThat(waiting.noteAfter("")).isEqualTo(waiting.note());
-        assertThat(new IcebergTableTaskReport(GOOD, Map.of(), true).noteAfter(STORED)).isEqualTo(GOOD);
+        assertThat(new IcebergTableTaskReport(GOOD, Map.of(), true).noteAfter(STORED))
+                .isEqualTo(GOOD);
     }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
@@ -150,11 +149,12 @@ class ReleasedTableTest {
         assertThat(topic.difference())
                 .startsWith("6 rows may differ from the source (_change_time_us <= 41000): Lograft 0.8.0");
 
-        send(
-                topic,
-                Stream.of(1, 2, 5, 6, 7, 8)
-                        .map(id -> new Change(0, 100 + id, "r", id, "new", "new"))
-                        .toList());
+        for (int id : List.of(1, 2, 5, 6, 7, 8)) {
+            String row = DebeziumRecords.row(id, "new", "new");
+            byte[] value = DebeziumRecords.envelope(
+                    "'snapshot':'incremental'", DebeziumRecords.COLUMNS, "r", null, row, (100 + id) * 1_000L);
+            topic.produce(0, 100 + id, DebeziumRecords.key("int64", id), value, List.of());
+        }
 
         assertThat(topic.difference()).isEmpty();
     }

@@ -75,8 +75,9 @@ final class FormerColumnRenamer {
         String name = former.name();
         // Iceberg cannot load a table whose partition field has the name of another column than its own.
         if (table.isPartitionName(name)) {
-            throw new UnusableTableException("the source's column " + name + " was retyped or added again, but the table is"
-                    + " partitioned by it; write a new table with another --partition-by");
+            throw new UnusableTableException(
+                    "the source's column " + name + " was retyped or added again, but the table is"
+                            + " partitioned by it; write a new table with another --partition-by");
         }
         String free = IntStream.iterate(1, count -> count + 1)
                 .mapToObj(count -> name + OLD + (count == 1 ? "" : "_" + count))

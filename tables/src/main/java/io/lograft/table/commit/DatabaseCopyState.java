@@ -22,7 +22,12 @@ import java.util.stream.Stream;
  * @param unconfirmedRows how many rows are not newer than the last doubt
  */
 public record DatabaseCopyState(
-        Change newest, List<Integer> formerColumnIds, long snapshotUs, long formerRowsSinceUs, List<Doubt> doubts, long unconfirmedRows) {
+        Change newest,
+        List<Integer> formerColumnIds,
+        long snapshotUs,
+        long formerRowsSinceUs,
+        List<Doubt> doubts,
+        long unconfirmedRows) {
     public static final DatabaseCopyState NEW = new DatabaseCopyState(
             new Change(ChangeOrder.NO_TIME, Phase.STREAM, List.of()),
             List.of(),

@@ -84,7 +84,11 @@ public final class IcebergRowDelta {
                 if (IcebergDataFileName.isOfDeletedKeys(task.file())) {
                     noteDeletedKeys(task.file(), keys, changes);
                 } else if (changes.truncates() || !keys.isEmpty()) {
-                    deleteIn(task, changes.truncates() ? Expressions.alwaysTrue() : rangeOf(keys), changes, deletedTimes);
+                    deleteIn(
+                            task,
+                            changes.truncates() ? Expressions.alwaysTrue() : rangeOf(keys),
+                            changes,
+                            deletedTimes);
                 }
             }
         }
@@ -116,7 +120,8 @@ public final class IcebergRowDelta {
         }
     }
 
-    private void deleteIn(FileScanTask task, Expression rowGroups, NewestChanges changes, LongConsumer deletedTimes) throws IOException {
+    private void deleteIn(FileScanTask task, Expression rowGroups, NewestChanges changes, LongConsumer deletedTimes)
+            throws IOException {
         DataFile file = task.file().copyWithoutStats();
         // Most files that may have a key have none, and their delete files need not be read.
         PositionDeleteIndex deleted = null;

@@ -8,8 +8,8 @@ import io.lograft.table.commit.DatabaseCopyState.Phase;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -40,7 +40,7 @@ public final class DatabaseCopyTracker {
 
     private final IntFunction<Optional<String>> columnNames;
     private final List<Doubt> doubts;
-    private final SortedSet<Integer> formerColumnIds;
+    private final NavigableSet<Integer> formerColumnIds;
     private Change newest;
     private long snapshotUs;
     private long formerRowsSinceUs;
