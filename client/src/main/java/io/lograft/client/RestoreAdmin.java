@@ -213,6 +213,20 @@ public final class RestoreAdmin {
         }
         request.setTopicId(idOf(name, id));
         RestoreTopicResponse response = calls.callAndWait(RestoreServiceGrpc.getRestoreTopicMethod(), request.build());
+        return reportOf(response);
+    }
+
+    /** Throws if a broker of 0.6.0 to 0.8.0 has renamed another topic to free the name, because its records are left out. */
+    @SuppressWarnings("deprecation")
+    static RestoredTopicReport reportOf(RestoreTopicResponse response) {
+        if (!response.getReplacedTopic().isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "topic " + response.getTopic().getName()
+                            + " is restored, but another topic had its name, and a broker of an"
+                            + " earlier version has renamed that to " + response.getReplacedTopic()
+                            + ". Its records were not copied; read them under that name, and then delete it");
+        }
         return new RestoredTopicReport(
                 topic(response.getTopic()),
                 groups(response.getGroupsAtRiskList()),
