@@ -8,6 +8,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.StoreMarkerRecord;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
@@ -136,10 +137,11 @@ final class RemoteLogMetadataCodec {
         return StoredRecord.StoreMarker.newBuilder()
                 .setObjectKey(marker.objectKey())
                 .setUrl(marker.url())
+                .setWriter(marker.writer().value())
                 .build();
     }
 
     static StoreMarkerRecord fromProto(StoredRecord.StoreMarker stored) {
-        return new StoreMarkerRecord(stored.getObjectKey(), stored.getUrl());
+        return new StoreMarkerRecord(stored.getObjectKey(), stored.getUrl(), new BrokerId(stored.getWriter()));
     }
 }

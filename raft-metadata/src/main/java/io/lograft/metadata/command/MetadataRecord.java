@@ -609,9 +609,10 @@ public sealed interface MetadataRecord {
     /**
      * The object by which a broker recognizes this cluster's remote storage.
      *
-     * @param url the {@code remote.storage.url} of the broker that has written it
+     * @param url the {@code remote.storage.url} of the writer
+     * @param writer the broker that has written the object
      */
-    record StoreMarkerRecord(String objectKey, String url) implements MetadataRecord {
+    record StoreMarkerRecord(String objectKey, String url, BrokerId writer) implements MetadataRecord {
         @Override
         public String key() {
             return "remote/marker";

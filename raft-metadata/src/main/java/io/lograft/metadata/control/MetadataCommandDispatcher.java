@@ -77,7 +77,12 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogMetadataCommandHandler.advance(image, advance);
             case MetadataCommand.NameStoreMarker name ->
                 new MetadataCommandResult(
-                        image.storeMarkerFor(name.marker().url()).isPresent() ? List.of() : List.of(name.marker()),
+                        image.storeMarkerFor(
+                                                name.marker().writer(),
+                                                name.marker().url())
+                                        .isPresent()
+                                ? List.of()
+                                : List.of(name.marker()),
                         MetadataCommandReply.OK);
             case MetadataCommand.RestoreFromStorage restore ->
                 RestoreMetadataCommandHandler.decide(image, restore.step());

@@ -273,11 +273,14 @@ public final class ClusterImage {
 
     /**
      * Returns the marker that a broker with this {@code remote.storage.url} has to find. Until a topic uses remote storage,
-     * a broker with another URL need not find it, so that an operator can still correct the URL.
+     * the marker's writer may replace it under another URL, so that an operator can still correct the URL. Another broker may
+     * do that only once the writer has left the cluster.
      */
-    public Optional<MetadataRecord.StoreMarkerRecord> storeMarkerFor(String url) {
+    public Optional<MetadataRecord.StoreMarkerRecord> storeMarkerFor(BrokerId broker, String url) {
         return remote.marker()
                 .filter(marker -> marker.url().equals(url)
+                        || (!marker.writer().equals(broker)
+                                && broker(marker.writer()).isPresent())
                         || !remote.logs().isEmpty()
                         || hostedTopics().stream()
                                 .anyMatch(topic -> RemoteStorageSettingTable.REMOTE_STORAGE

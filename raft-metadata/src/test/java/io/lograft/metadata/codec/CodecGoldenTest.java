@@ -286,7 +286,7 @@ final class CodecGoldenTest {
                 new MetadataCommand.AlterIsr(List.of(
                         new IsrProposal(PARTITION, REF, 4, 5, List.of(REF, new BrokerRef(new BrokerId(2), 301))))),
                 new MetadataCommand.NameStoreMarker(
-                        new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket")),
+                        new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2))),
                 new MetadataCommand.AllocateProducerIds(REF, 1000),
                 new MetadataCommand.ElectPreferredLeaders(10),
                 new MetadataCommand.HandOverLeadership(List.of(new HandOverRequest(PARTITION, REF, 4))),
@@ -408,7 +408,7 @@ final class CodecGoldenTest {
                         12),
                 new MetadataRecord.OriginRecord("old", true, List.of("old", "older"), 1_000),
                 new MetadataRecord.CopyRestoreRecord(3, 42, 900, 2, 1, 20_000),
-                new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket"),
+                new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2)),
                 new MetadataRecord.RemoveDeletedTopicRecord(TOPIC, 4),
                 new MetadataRecord.AccessRecord(new RoleMember("viewer", "alice")),
                 new MetadataRecord.RemoveAccessRecord(new BlockedUser("bob")),

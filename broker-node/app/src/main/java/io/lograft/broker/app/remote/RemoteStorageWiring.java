@@ -21,6 +21,7 @@ import io.lograft.broker.remote.restore.StoreMarkerGuard;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.DirectoryObjectStore;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
@@ -80,10 +81,13 @@ public final class RemoteStorageWiring {
         long deleteDelayMs =
                 settings.get(RemoteStorageSettingTable.REMOTE_DELETE_DELAY).toMillis();
         ObjectStore opened = ObjectStoreFactory.open(config.brokerId(), config.remote());
+        boolean hasSeenBackups = opened instanceof DirectoryObjectStore directory
+                && config.storage().directories().stream().anyMatch(directory::isNamedIn);
         store = new FailureTrackingObjectStore(
                 config.remote()
                         .url()
-                        .<ObjectStore>map(url -> new StoreMarkerGuard(opened, url, session::image, session::submit))
+                        .map(url -> new StoreMarkerGuard.User(config.brokerId(), url, hasSeenBackups))
+                        .<ObjectStore>map(user -> new StoreMarkerGuard(opened, user, session::image, session::submit))
                         .orElse(opened),
                 member.clocks()::wallMs);
         loop = threads.taskLoop("remote", member.clocks());

@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.StoreMarkerRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * uploaded there would leave the disks, and be missing for every other broker.
  *
  * <p>The first broker that writes creates the marker. Until then, the uploads that the metadata names stand in for it.
+ * Without uploads, a directory must not be empty if an earlier version has seen backups there.
  * Thread-safe.
  */
 public final class StoreMarkerGuard implements ObjectStore {
@@ -29,7 +31,7 @@ public final class StoreMarkerGuard implements ObjectStore {
     private static final int FOLDERS_MAX = 3;
 
     private final ObjectStore store;
-    private final String url;
+    private final User user;
     private final Supplier<ClusterImage> metadata;
     private final MetadataCommandSubmitter controller;
     private final UUID ownMarker = UUID.randomUUID();
@@ -37,10 +39,18 @@ public final class StoreMarkerGuard implements ObjectStore {
     /** The key or folder that need not be looked up again. It stays empty for a directory, which can be unmounted. */
     private volatile String found = "";
 
+    /**
+     * The broker that uses the store.
+     *
+     * @param url its {@code remote.storage.url}
+     * @param hasSeenBackups 0.8.0 or earlier has recorded on this broker that the store was in use
+     */
+    public record User(BrokerId broker, String url, boolean hasSeenBackups) {}
+
     public StoreMarkerGuard(
-            ObjectStore store, String url, Supplier<ClusterImage> metadata, MetadataCommandSubmitter controller) {
+            ObjectStore store, User user, Supplier<ClusterImage> metadata, MetadataCommandSubmitter controller) {
         this.store = store;
-        this.url = url;
+        this.user = user;
         this.metadata = metadata;
         this.controller = controller;
     }
@@ -62,7 +72,8 @@ public final class StoreMarkerGuard implements ObjectStore {
 
     private boolean needsMarker() {
         ClusterImage image = metadata.get();
-        return image.supports(Feature.STORE_MARKER) && image.storeMarkerFor(url).isEmpty();
+        return image.supports(Feature.STORE_MARKER)
+                && image.storeMarkerFor(user.broker(), user.url()).isEmpty();
     }
 
     private synchronized void createMarker() {
@@ -73,7 +84,7 @@ public final class StoreMarkerGuard implements ObjectStore {
         String key = prefix(metadata.get().clusterId()) + ownMarker;
         store.put(key, List.of(ByteBuffer.allocate(1)));
         MetadataCommandReply reply = controller
-                .submit(new MetadataCommand.NameStoreMarker(new StoreMarkerRecord(key, url)))
+                .submit(new MetadataCommand.NameStoreMarker(new StoreMarkerRecord(key, user.url(), user.broker())))
                 .join();
         if (!reply.isOk() || needsMarker()) {
             throw unavailable("the metadata does not name the marker of remote storage yet: " + reply.message());
@@ -82,7 +93,8 @@ public final class StoreMarkerGuard implements ObjectStore {
 
     private void check() {
         ClusterImage image = metadata.get();
-        image.storeMarkerFor(url).ifPresentOrElse(this::requireMarker, () -> requireUploads(image));
+        image.storeMarkerFor(user.broker(), user.url())
+                .ifPresentOrElse(this::requireMarker, () -> requireUploads(image));
     }
 
     private void requireMarker(StoreMarkerRecord marker) {
@@ -94,7 +106,7 @@ public final class StoreMarkerGuard implements ObjectStore {
         } catch (ObjectStoreException failed) {
             throw failed.kind() == ObjectStoreException.Kind.MISSING
                     ? notOurs(
-                            "the marker that a broker has written to " + marker.url(),
+                            "the marker that broker " + marker.writer() + " has written to " + marker.url(),
                             "the object " + marker.objectKey())
                     : failed;
         }
@@ -115,6 +127,9 @@ public final class StoreMarkerGuard implements ObjectStore {
                 .map(log -> log.manifestKey().substring(0, log.manifestKey().lastIndexOf('/') + 1))
                 .toList();
         if (folders.isEmpty()) {
+            if (user.hasSeenBackups() && store.list("", "").isEmpty()) {
+                throw notOurs("the backups that this broker has seen there", "any file");
+            }
             return;
         }
         if (Stream.concat(Stream.of(leases), folders.stream())
@@ -129,9 +144,10 @@ public final class StoreMarkerGuard implements ObjectStore {
     }
 
     private ObjectStoreException notOurs(String missing, String substitute) {
-        return unavailable(url + " is not this cluster's remote storage, because it lacks " + missing
-                + "; give all brokers the same store in remote.storage.url, and mount its disk. If that store is lost for"
-                + " good, create " + substitute + " in the new one");
+        return unavailable(user.url() + " is not this cluster's remote storage, because it lacks " + missing
+                + "; give all brokers the same store in remote.storage.url, and mount its disk. After a change of the URL,"
+                + " run lograft storage check. If that store is lost for good, create " + substitute
+                + " in the new one");
     }
 
     private static ObjectStoreException unavailable(String message) {

@@ -13,6 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An object store in a local or shared directory, with one file per object. A file is written under a temporary name
@@ -22,6 +24,11 @@ import java.util.Set;
 public final class DirectoryObjectStore implements ObjectStore {
     /** Follows the key in the name of a file that is being written. */
     public static final String UNFINISHED_SUFFIX = ".part";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryObjectStore.class);
+
+    /** The file in a log directory in which 0.8.0 and earlier have named the store where they saw backups. */
+    private static final String SEEN_STORE_FILE = ".remote-storage";
 
     private static final int IO_BYTES_MAX = 256 << 10;
 
@@ -35,6 +42,18 @@ public final class DirectoryObjectStore implements ObjectStore {
     public DirectoryObjectStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
         this.lister = new DirectoryKeyLister(this.root, DirectoryKeyLister.WINDOW_NAMES);
+    }
+
+    /** Returns true if an earlier version has recorded in this log directory that the store has backups. */
+    public boolean isNamedIn(Path logDirectory) {
+        Path file = logDirectory.resolve(SEEN_STORE_FILE);
+        try {
+            return Files.exists(file) && Files.readString(file).equals(root.toString());
+        } catch (IOException unusable) {
+            // A broker runs with a broken directory among several.
+            LOG.warn("{} cannot be read: {}", file, unusable.toString());
+            return false;
+        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ final class StoreMarkerGuardTest {
 
     @Test
     void ofTwoBrokersThatBeginAtOnceOnlyOneUploads() {
-        ObjectStore late = new StoreMarkerGuard(other, URL, cluster::image, command -> {
+        ObjectStore late = new StoreMarkerGuard(other, user(URL), cluster::image, command -> {
             guard(cluster.store, URL).put("cluster/a", BYTE);
             return submit(command);
         });
@@ -62,7 +63,7 @@ final class StoreMarkerGuardTest {
     void nothingIsUploadedWhileTheControllerHasNotNamedTheMarker() {
         ObjectStore store = new StoreMarkerGuard(
                 other,
-                URL,
+                user(URL),
                 cluster::image,
                 command ->
                         CompletableFuture.completedFuture(MetadataCommandReply.refused(ErrorCode.UNAVAILABLE, "away")));
@@ -86,6 +87,49 @@ final class StoreMarkerGuardTest {
     }
 
     @Test
+    void aBrokerWithAMistypedUrlDoesNotReplaceTheMarkerOfAnother() {
+        cluster.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        cluster.pass(120_000);
+        guard(cluster.store, URL).put("cluster/backup/a", BYTE);
+
+        assertRefused(guard(other, new StoreMarkerGuard.User(new BrokerId(3), "s3://mistyped", false)));
+
+        assertThat(cluster.image().remote().marker().orElseThrow().url()).isEqualTo(URL);
+    }
+
+    @Test
+    void theMarkerOfABrokerThatHasLeftCanBeReplacedUntilATopicUsesTheStore() {
+        cluster.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        cluster.pass(120_000);
+        guard(other, new StoreMarkerGuard.User(new BrokerId(99), "s3://mistyped", false))
+                .put("cluster/backup/a", BYTE);
+
+        guard(cluster.store, URL).put("cluster/backup/a", BYTE);
+
+        assertThat(cluster.image().remote().marker().orElseThrow().url()).isEqualTo(URL);
+    }
+
+    @Test
+    void aDirectoryWithOnlyBackupsOfAnEarlierVersionIsRefusedWhileItIsEmpty(@TempDir Path parent) throws IOException {
+        cluster.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        cluster.pass(120_000);
+        Path root = Files.createDirectory(parent.resolve("store"));
+        Files.writeString(parent.resolve(".remote-storage"), root.toString());
+        DirectoryObjectStore directory = new DirectoryObjectStore(root);
+        ObjectStore store = guard(
+                directory, new StoreMarkerGuard.User(RestoreRig.SELF, "file://" + root, directory.isNamedIn(parent)));
+
+        assertRefused(store);
+        assertThat(root).isEmptyDirectory();
+
+        Files.createFile(root.resolve("any"));
+        store.put("cluster/a", BYTE);
+        assertThat(root.resolve(markerKey())).exists();
+        assertThat(new DirectoryObjectStore(parent.resolve("another")).isNamedIn(parent))
+                .isFalse();
+    }
+
+    @Test
     void aBucketOfAnEarlierVersionGetsItsMarkerAndAnotherDoesNot() {
         RestoreRig.upload(cluster, 10);
 
@@ -104,8 +148,8 @@ final class StoreMarkerGuardTest {
                         cluster.image().index() + 1,
                         List.of(new MetadataRecord.ClusterRecord("cluster", Feature.STORE_MARKER.version() - 1)));
 
-        assertRefused(new StoreMarkerGuard(other, URL, () -> older, this::submit));
-        new StoreMarkerGuard(cluster.store, URL, () -> older, this::submit).put("cluster/a", BYTE);
+        assertRefused(new StoreMarkerGuard(other, user(URL), () -> older, this::submit));
+        new StoreMarkerGuard(cluster.store, user(URL), () -> older, this::submit).put("cluster/a", BYTE);
 
         assertThat(cluster.image().remote().marker()).isEmpty();
     }
@@ -141,7 +185,15 @@ final class StoreMarkerGuardTest {
     }
 
     private ObjectStore guard(ObjectStore store, String url) {
-        return new StoreMarkerGuard(store, url, cluster::image, this::submit);
+        return guard(store, user(url));
+    }
+
+    private ObjectStore guard(ObjectStore store, StoreMarkerGuard.User user) {
+        return new StoreMarkerGuard(store, user, cluster::image, this::submit);
+    }
+
+    private static StoreMarkerGuard.User user(String url) {
+        return new StoreMarkerGuard.User(RestoreRig.SELF, url, false);
     }
 
     private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
