@@ -66,6 +66,16 @@ public record OffsetGaps(List<Long> bounds) {
         return new OffsetGaps(next);
     }
 
+    /** Returns the sum of the jump counts by which the gaps above an offset were made. */
+    public int jumpCountAbove(long offset) {
+        long count = 0;
+        for (int i = 0; i < bounds.size(); i += 2) {
+            long stepCount = bounds.get(i + 1) / STEP - Math.max(offset, bounds.get(i)) / STEP;
+            count += Math.ceilDiv(Math.max(0, stepCount), 2);
+        }
+        return Math.toIntExact(count);
+    }
+
     public OffsetGaps withoutLast() {
         return new OffsetGaps(bounds.subList(0, Math.max(0, bounds.size() - 2)));
     }

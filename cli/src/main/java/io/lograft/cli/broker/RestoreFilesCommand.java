@@ -10,6 +10,8 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Main;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
+import io.lograft.metadata.control.OffsetGapPlanner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.setting.GroupSettingTable;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,8 +34,9 @@ import picocli.CommandLine.Spec;
 /**
  * {@code cluster restore-files}: marks log directories as a copy to which the cluster goes back.
  *
- * <p>The restore needs a number above that of every earlier one, because two restores with the same number would skip to the
- * same offsets. The copy cannot know of later restores, so the replaced files or the operator have to tell.
+ * <p>The restore has to pass every jump of offsets that the cluster has made since the copy, in a restore of any kind or in a
+ * failover. The copy cannot know of those, so the replaced files or the operator have to tell. The restore's number is that of
+ * the copy plus the jumps that it has to make.
  */
 @Command(
         name = "restore-files",
@@ -45,8 +49,8 @@ import picocli.CommandLine.Spec;
             "  lograft cluster restore-files /var/lib/lograft/log --replaces /var/lib/lograft/log.replaced"
         })
 public final class RestoreFilesCommand implements Callable<Integer> {
-    /** A named producer's sequence has room for the offsets of about 35,000 restores. */
-    private static final int EARLIER_RESTORES_MAX = 1_000;
+    /** The jump of schema ids grows with the square of this count. */
+    private static final int EARLIER_RESTORES_MAX = 100;
 
     @Parameters(paramLabel = "LOG_DIR", arity = "1..*", description = "The restored log directories.")
     private List<Path> directories;
@@ -55,15 +59,15 @@ public final class RestoreFilesCommand implements Callable<Integer> {
             names = "--replaces",
             paramLabel = "LOG_DIR",
             description =
-                    "A log directory that the cluster has used last. It tells how far earlier restores have skipped.")
+                    "A log directory that the cluster has used last. It tells how far restores and failovers have skipped.")
     private Path replaced;
 
     @Option(
             names = "--earlier-restores",
             paramLabel = "N",
             description =
-                    "Instead of --replaces, if those files are lost: how often you have restored any copy since this one"
-                            + " was made. A higher number is safe.")
+                    "Instead of --replaces, if those files are lost: the number of failovers and of restores of any kind"
+                            + " since the copy was made. A higher number is safe.")
     private Integer earlierCount;
 
     @Spec
@@ -83,10 +87,14 @@ public final class RestoreFilesCommand implements Callable<Integer> {
         for (Path directory : directories) {
             metadataIn(directory).ifPresent(copies::add);
         }
-        int copied = copies.stream()
-                .map(copy -> copy.remote().copyRestore().number())
-                .reduce(0, Math::max);
-        int number = 1 + (replaced == null ? copied + earlierCount : Math.max(copied, lastNumber(copies)));
+        ClusterImage newest = copies.stream()
+                .max(Comparator.comparingLong(ClusterImage::index))
+                .orElse(ClusterImage.empty());
+        CopyRestoreRecord copied = newest.remote().copyRestore();
+        int number = 1
+                + (replaced == null
+                        ? copied.number() + earlierCount * copied.laterJumpCount()
+                        : lastNumber(newest, copies));
         for (Path directory : directories) {
             RestoredCopyMark.write(new NioFileStore(directory), number);
         }
@@ -112,7 +120,7 @@ public final class RestoreFilesCommand implements Callable<Integer> {
         return Main.DONE;
     }
 
-    private int lastNumber(List<ClusterImage> copies) throws IOException {
+    private int lastNumber(ClusterImage newest, List<ClusterImage> copies) throws IOException {
         ClusterImage last = metadataIn(replaced)
                 .orElseThrow(() ->
                         refused(replaced + " has no copy of the metadata; name another, or give --earlier-restores"));
@@ -124,7 +132,9 @@ public final class RestoreFilesCommand implements Callable<Integer> {
         if (copies.stream().anyMatch(copy -> !copy.clusterId().equals(last.clusterId()))) {
             throw refused(replaced + " belongs to another cluster, " + last.clusterId());
         }
-        return Math.max(last.remote().copyRestore().number(), RestoredCopyMark.read(new NioFileStore(replaced)));
+        int restored =
+                Math.max(last.remote().copyRestore().number(), RestoredCopyMark.read(new NioFileStore(replaced)));
+        return Math.max(restored, newest.remote().copyRestore().number() + OffsetGapPlanner.jumpsBetween(newest, last));
     }
 
     /** Returns the metadata that a stopped broker has left in a log directory. Those of versions before 0.7.0 have none. */

@@ -129,6 +129,7 @@ final class RestoreCommandCodec {
                 .setIdentity(restore.identity())
                 .setLeaderEpoch(restore.leaderEpoch())
                 .setJumpCount(restore.jumpCount())
+                .setHighestJumpCount(restore.highestJumpCount())
                 .setDueSchemaJumpCount(restore.dueSchemaJumpCount())
                 .setSchemaIdFloor(restore.schemaIdFloor())
                 .build();
@@ -140,6 +141,7 @@ final class RestoreCommandCodec {
                 stored.getIdentity(),
                 stored.getLeaderEpoch(),
                 stored.getJumpCount(),
+                stored.getHighestJumpCount(),
                 stored.getDueSchemaJumpCount(),
                 stored.getSchemaIdFloor());
     }

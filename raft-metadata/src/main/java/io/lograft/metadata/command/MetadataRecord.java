@@ -583,21 +583,36 @@ public sealed interface MetadataRecord {
     /**
      * The last time that this cluster went back to a copy of its files.
      *
-     * @param number counts these restores, including those that the copy does not know of
+     * @param number rises by {@code jumpCount} with each of these restores
      * @param identity tells this cluster's leases in remote storage from those of the cluster that was copied
      * @param leaderEpoch the epoch at which each partition continues
-     * @param jumpCount how far offsets jump: 1, plus one for each restore that the copy does not know of
+     * @param jumpCount how far offsets jump: 1, plus one for each jump that the copy does not know of
+     * @param highestJumpCount the highest {@code jumpCount} of this restore and the earlier ones
      * @param dueSchemaJumpCount how far schema ids still have to jump; 0 once {@code schemaIdFloor} is set for that
      * @param schemaIdFloor new schemas get ids above this value
      */
     record CopyRestoreRecord(
-            int number, long identity, int leaderEpoch, int jumpCount, int dueSchemaJumpCount, int schemaIdFloor)
+            int number,
+            long identity,
+            int leaderEpoch,
+            int jumpCount,
+            int highestJumpCount,
+            int dueSchemaJumpCount,
+            int schemaIdFloor)
             implements MetadataRecord {
         /** The value for a cluster that has never gone back. It is not stored. */
-        public static final CopyRestoreRecord NONE = new CopyRestoreRecord(0, 0, 0, 0, 0, 0);
+        public static final CopyRestoreRecord NONE = new CopyRestoreRecord(0, 0, 0, 0, 0, 0, 0);
+
+        /**
+         * Returns how far offsets jump in a later failover or restore of a topic. The topic may have been a mirror's copy or
+         * deleted when the files were restored, so that it has not passed the lost jumps yet.
+         */
+        public int laterJumpCount() {
+            return Math.max(1, highestJumpCount);
+        }
 
         public CopyRestoreRecord withSchemaIdFloor(int floor) {
-            return new CopyRestoreRecord(number, identity, leaderEpoch, jumpCount, 0, floor);
+            return new CopyRestoreRecord(number, identity, leaderEpoch, jumpCount, highestJumpCount, 0, floor);
         }
 
         @Override

@@ -1,11 +1,14 @@
 package io.lograft.metadata.control;
 
+import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -30,6 +33,21 @@ final class CopyRestoreHandler {
 
     static MetadataCommandResult skipLost(ClusterImage image, RestoreStep.SkipLost step) {
         List<MetadataRecord> records = new ArrayList<>();
+        long index = image.index() + 1;
+        if (step.number() > image.remote().copyRestore().number()) {
+            // The copy may show brokers as live. Electing one of them would make the reports of longer logs come too
+            // late.
+            List<BrokerRef> stale =
+                    image.brokers().values().stream().map(BrokerImage::ref).toList();
+            records.addAll(BrokerFencingHandler.fence(image, index, new MetadataCommand.FenceBrokers(stale))
+                    .records());
+        }
+        records.addAll(jump(records.isEmpty() ? image : image.apply(index, records), step));
+        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+    }
+
+    private static List<MetadataRecord> jump(ClusterImage image, RestoreStep.SkipLost step) {
+        List<MetadataRecord> records = new ArrayList<>();
         CopyRestoreRecord restore = image.remote().copyRestore();
         if (step.number() > restore.number()) {
             long numberingMs = MetadataBackupRestorer.numberingMs(image, 0, step.timeMs(), step.timeMs());
@@ -40,7 +58,8 @@ final class CopyRestoreHandler {
                     step.identity(),
                     epoch,
                     jumpCount,
-                    restore.dueSchemaJumpCount() + jumpCount,
+                    Math.max(jumpCount, restore.highestJumpCount()),
+                    restore.dueSchemaJumpCount() + OffsetGapPlanner.schemaJumpCount(image, jumpCount),
                     restore.schemaIdFloor());
             records.add(restore);
             records.add(
@@ -72,7 +91,7 @@ final class CopyRestoreHandler {
                 }
             }
         }
-        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+        return records;
     }
 
     private static MetadataRecord.TopicRecord withGaps(

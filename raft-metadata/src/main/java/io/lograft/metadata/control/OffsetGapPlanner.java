@@ -7,10 +7,14 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Computes the ranges of offsets ({@link OffsetGaps}) that a topic skips after a restore from backup or a mirror
@@ -20,6 +24,9 @@ import java.util.function.ToLongFunction;
 public final class OffsetGapPlanner {
     /** A topic's partitions share so many gaps. A mirror reads them as one setting, of at most 32,767 characters. */
     private static final int TOPIC_GAPS_MAX = 1_000;
+
+    /** So many jumps use half of all schema ids. */
+    private static final int SCHEMA_JUMPS_MAX = 50_000;
 
     private OffsetGapPlanner() {}
 
@@ -52,12 +59,13 @@ public final class OffsetGapPlanner {
             return List.of();
         }
         int keptCount = keptCount(image, endOffsets.size());
+        int jumpCount = image.remote().copyRestore().laterJumpCount();
         TopicGrowth growth = topic.growth()
                 .withGaps(
                         endOffsets.size(),
                         partition -> topic.growth()
                                 .gapsOf(partition)
-                                .after(endOffsets.get(partition), reachedOffsets.get(partition), 1, keptCount));
+                                .after(endOffsets.get(partition), reachedOffsets.get(partition), jumpCount, keptCount));
         List<MetadataRecord> records =
                 new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
         for (PartitionImage partition : topic.partitions()) {
@@ -68,6 +76,50 @@ public final class OffsetGapPlanner {
             }
         }
         return records;
+    }
+
+    /**
+     * Returns how many jumps the offsets have made between two states of a cluster, whatever has caused them. That is the
+     * highest count of any partition.
+     */
+    public static int jumpsBetween(ClusterImage earlier, ClusterImage later) {
+        Map<PartitionId, OffsetGaps> known = allGaps(earlier);
+        return allGaps(later).entrySet().stream()
+                .mapToInt(partition -> partition
+                        .getValue()
+                        .jumpCountAbove(known.getOrDefault(partition.getKey(), OffsetGaps.NONE)
+                                .floor()))
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns how far schema ids jump in a restore of copied files whose offsets make so many jumps. Each lost jump may have
+     * been a failover, in which schema ids jump once more for each gap that a topic had.
+     */
+    public static int schemaJumpCount(ClusterImage copy, int jumpCount) {
+        int gapCount = allGaps(copy).values().stream()
+                .mapToInt(gaps -> gaps.bounds().size() / 2)
+                .max()
+                .orElse(0);
+        return Math.clamp((long) jumpCount * (gapCount + jumpCount), 0, SCHEMA_JUMPS_MAX);
+    }
+
+    private static Map<PartitionId, OffsetGaps> allGaps(ClusterImage image) {
+        Map<PartitionId, OffsetGaps> gaps = new TreeMap<>();
+        Stream.concat(
+                        image.remote().deletedTopics().values().stream().map(MetadataRecord.DeletedTopicRecord::topic),
+                        image.hostedTopics().stream().map(TopicImage::toRecord))
+                .forEach(topic -> {
+                    for (int partition = 0;
+                            partition < topic.growth().offsetGaps().size();
+                            partition++) {
+                        gaps.put(
+                                new PartitionId(topic.id(), partition),
+                                topic.growth().gapsOf(partition));
+                    }
+                });
+        return gaps;
     }
 
     static int keptCount(ClusterImage image, int partitionCount) {

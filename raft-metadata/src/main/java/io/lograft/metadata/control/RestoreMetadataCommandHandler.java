@@ -159,7 +159,7 @@ public final class RestoreMetadataCommandHandler {
             return TopicMetadataCommandHandler.checkNewName(image, wanted)
                     .orElseGet(() -> DeletedTopicSealer.unseal(image, isRenamed ? renamed(next) : next, wanted));
         }
-        int jumpCount = Math.max(1, image.remote().copyRestore().jumpCount());
+        int jumpCount = image.remote().copyRestore().laterJumpCount();
         DeletedTopicRecord kept =
                 deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, jumpCount);
         DeletedTopicRecord shape =

@@ -407,7 +407,7 @@ final class CodecGoldenTest {
                         true,
                         12),
                 new MetadataRecord.OriginRecord("old", true, List.of("old", "older"), 1_000),
-                new MetadataRecord.CopyRestoreRecord(3, 42, 900, 2, 1, 20_000),
+                new MetadataRecord.CopyRestoreRecord(3, 42, 900, 2, 3, 1, 20_000),
                 new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2)),
                 new MetadataRecord.RemoveDeletedTopicRecord(TOPIC, 4),
                 new MetadataRecord.AccessRecord(new RoleMember("viewer", "alice")),

@@ -75,13 +75,54 @@ final class CopyRestoreHandlerTest {
     @Test
     void aBrokerThatStartsAfterTheNextElectionChangesNothing() {
         report(1, 100);
-        apply(new MetadataCommand.FenceBrokers(
-                List.of(world.ref(image.partition(orders).orElseThrow().leader()))));
+        unfenceAll();
+        assertThat(image.partition(orders).orElseThrow().hasLeader()).isTrue();
         List<MetadataRecord> before = image.toRecords();
 
         report(1, 103);
 
         assertThat(image.toRecords()).isEqualTo(before);
+    }
+
+    @Test
+    void noBrokerThatIsLiveOnlyInTheCopyIsElectedBeforeItsReport() {
+        report(1, 90);
+
+        apply(new MetadataCommand.FenceBrokers(
+                List.of(world.ref(world.partition(orders).leader()))));
+        report(1, 100);
+
+        assertThat(image.gapsOf(orders).bounds()).containsExactly(100L, 2 * STEP);
+    }
+
+    @Test
+    void aFailoverPassesTheJumpsThatAnyRestoreOfFilesHasLost() {
+        for (int number : List.of(2, 3)) {
+            apply(new MetadataCommand.RestoreFromStorage(new RestoreStep.SkipLost(number, 0, NOW_MS, List.of())));
+        }
+
+        failOver();
+
+        assertThat(image.gapsOf(orders).floor()).isEqualTo(4 * STEP);
+    }
+
+    @Test
+    void schemaIdsPassThoseOfALostFailover() {
+        failOver();
+        assertThat(OffsetGapPlanner.jumpsBetween(world.image(), image)).isOne();
+
+        report(2, 2 * STEP + 5);
+
+        assertThat(image.remote().copyRestore().dueSchemaJumpCount())
+                .as("a failover of a topic with one gap makes schema ids jump twice")
+                .isGreaterThan(2);
+    }
+
+    private void failOver() {
+        List<Long> ends = List.of(100L, 100L);
+        image = image.apply(
+                image.index() + 1,
+                OffsetGapPlanner.afterEnds(image, image.topic("orders").orElseThrow(), ends, ends));
     }
 
     @Test
@@ -99,7 +140,7 @@ final class CopyRestoreHandlerTest {
         report(3, 100);
 
         assertThat(image.gapsOf(orders).floor()).isEqualTo(6 * STEP);
-        assertThat(image.remote().copyRestore().dueSchemaJumpCount()).isEqualTo(3);
+        assertThat(image.remote().copyRestore().dueSchemaJumpCount()).isEqualTo(9);
     }
 
     @Test
@@ -109,6 +150,7 @@ final class CopyRestoreHandlerTest {
         image = world.image()
                 .apply(world.image().index() + 1, List.of(new MetadataRecord.RemoveTopicRecord(deleted.topic(), 1)));
         report(3, 100);
+        unfenceAll();
 
         var undelete = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0));
         long index = image.index() + 1;
@@ -130,6 +172,12 @@ final class CopyRestoreHandlerTest {
         assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(restore)))
                 .isEqualTo(restore);
         assertThat(ClusterImage.empty().apply(image.index(), image.toRecords())).isEqualTo(image);
+    }
+
+    private void unfenceAll() {
+        for (int id = 1; id <= 3; id++) {
+            apply(new MetadataCommand.UnfenceBroker(world.ref(id), List.of()));
+        }
     }
 
     private void report(int number, long endOffset) {

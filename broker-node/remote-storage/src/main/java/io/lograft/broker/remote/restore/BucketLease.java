@@ -87,6 +87,9 @@ public final class BucketLease {
     /** Until then this broker counts as having no twin. It is the least value until a listing has shown that. */
     private volatile long aloneUntilMs = Long.MIN_VALUE;
 
+    /** The number of the last restore of copied files that the bucket is known to have. */
+    private int recordedCopyRestore;
+
     public BucketLease(
             Supplier<BrokerRef> registration,
             Supplier<ClusterImage> metadata,
@@ -115,6 +118,7 @@ public final class BucketLease {
                 image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
 
         try {
+            recordCopyRestore(store, image);
             List<BucketLeaseKey> former = ownLeases(store);
             await(guard(store).put(lease.key(), List.of(ByteBuffer.allocate(1))));
             List<String> spent = former.stream()
@@ -129,6 +133,15 @@ public final class BucketLease {
         } catch (ObjectStoreException failure) {
             LOG.warn("cannot renew this cluster's lease in remote storage: {}", failure.getMessage());
             return RunResult.UNFINISHED;
+        }
+    }
+
+    /** This write does not wait for the original's lease. It cannot harm the original, and clients use the new offsets already. */
+    private void recordCopyRestore(AsyncObjectStore unguarded, ClusterImage image) {
+        int number = image.remote().copyRestore().number();
+        if (number > recordedCopyRestore) {
+            new RestoreNumberAllocator(new RestoreBucketLister(unguarded)).recordCopyRestore(image);
+            recordedCopyRestore = number;
         }
     }
 
@@ -234,7 +247,8 @@ public final class BucketLease {
         @Override
         public boolean isEnabled(ClusterImage image) {
             return image.supports(Feature.BUCKET_LEASE)
-                    && !image.remote().logs().isEmpty();
+                    && (!image.remote().logs().isEmpty()
+                            || image.remote().copyRestore().number() > 0);
         }
 
         @Override

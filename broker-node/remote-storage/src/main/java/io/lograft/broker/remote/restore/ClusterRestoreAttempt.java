@@ -164,8 +164,10 @@ final class ClusterRestoreAttempt {
 
     /** Returns how many times offsets and schema ids jump ahead, so that none is reused. It is 0 if they cannot jump. */
     private int claimJumpCount() {
+        RestoreNumberAllocator numbers = new RestoreNumberAllocator(context.bucket());
         return image().supports(Feature.OFFSET_JUMPS) && isUnfinished()
-                ? new RestoreNumberAllocator(context.bucket()).claim(image().clusterId(), backup.lastKnownRestore())
+                ? numbers.claim(image().clusterId(), backup.lastKnownRestore())
+                        + numbers.copyRestoreJumpsAfter(backup.image())
                 : 0;
     }
 

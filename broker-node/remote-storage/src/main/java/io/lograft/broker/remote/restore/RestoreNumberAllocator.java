@@ -3,6 +3,9 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.concurrent.Task;
+import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
+import io.lograft.metadata.control.OffsetGapPlanner;
+import io.lograft.metadata.image.ClusterImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +19,15 @@ import java.util.regex.Pattern;
  * But two clusters restored from the same backup would jump to the same values. The numbers prevent that: a cluster's
  * count of jumps is its own restore number minus the number of the last restore recorded in the backup.
  *
+ * <p>A restore of copied files makes jumps too, and no backup has them until the lease of the original has expired. So it is
+ * stored as the key {@code CLUSTER/restored/files.NUMBER.JUMPS}, and a restore from an older backup adds those jumps.
+ *
  * <p>The clock cannot be used instead, because an empty batch spans only 2^31 offsets, and a named producer's sequence
  * has 46 bits.
  */
 record RestoreNumberAllocator(RestoreBucketLister bucket) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");
+    private static final Pattern OF_FILES = Pattern.compile(".*/files\\.([0-9]{1,9})\\.([0-9]{1,6})");
 
     static String prefix(String clusterId) {
         return clusterId + "/restored/";
@@ -35,6 +42,28 @@ record RestoreNumberAllocator(RestoreBucketLister bucket) {
         int claimed = numberOf(clusterId);
         int own = claimed > 0 ? claimed : takeNext(clusterId);
         return Math.max(1, own - since.map(this::numberOf).orElse(0));
+    }
+
+    /** Stores the cluster's last restore of copied files, unless the bucket has it. */
+    void recordCopyRestore(ClusterImage image) {
+        CopyRestoreRecord restore = image.remote().copyRestore();
+        String name = prefix(image.clusterId()) + "files." + restore.number() + ".";
+        if (bucket.listAll(prefix(image.clusterId())).stream()
+                .noneMatch(listed -> listed.key().startsWith(name))) {
+            // Schema ids jump at least as often as offsets, so this count covers both.
+            int jumpCount = OffsetGapPlanner.schemaJumpCount(image, restore.jumpCount());
+            await(bucket.store().put(name + jumpCount, List.of(ByteBuffer.allocate(1))));
+        }
+    }
+
+    /** Returns the jumps of the restores of copied files that a backup of the metadata does not know of. */
+    int copyRestoreJumpsAfter(ClusterImage backup) {
+        int known = backup.remote().copyRestore().number();
+        return bucket.listAll(prefix(backup.clusterId())).stream()
+                .map(listed -> OF_FILES.matcher(listed.key()))
+                .filter(parts -> parts.matches() && Integer.parseInt(parts.group(1)) > known)
+                .mapToInt(parts -> Integer.parseInt(parts.group(2)))
+                .sum();
     }
 
     private int takeNext(String clusterId) {

@@ -148,7 +148,7 @@ final class BucketLeaseTest {
         original.pass(5_000);
 
         AsyncObjectStore copy = restartWith(
-                quiet.apply(quiet.index() + 1, List.of(new MetadataRecord.CopyRestoreRecord(1, 42, 9, 1, 1, 0))));
+                quiet.apply(quiet.index() + 1, List.of(new MetadataRecord.CopyRestoreRecord(1, 42, 9, 1, 1, 1, 0))));
 
         assertRefused(copy.delete(objects), "another cluster with this id");
         assertRefused(copy.put("cluster/a", BYTE), "another cluster with this id");

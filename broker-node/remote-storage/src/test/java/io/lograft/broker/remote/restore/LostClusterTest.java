@@ -13,6 +13,7 @@ import io.lograft.broker.Founding;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
@@ -48,6 +49,7 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -339,6 +341,30 @@ final class LostClusterTest {
         second.write(3);
 
         assertThat(second.readFrom(FLOOR + 5)).isEqualTo(range(2 * FLOOR, 2 * FLOOR + 3));
+    }
+
+    @Test
+    void aRestorePassesTheOffsetsOfARestoreOfFilesThatNoBackupHas() {
+        ClusterImage copy = original.image()
+                .apply(
+                        original.image().index() + 1,
+                        List.of(new MetadataRecord.CopyRestoreRecord(1, 42, 9, 1, 1, 1, 0)));
+        startLease(original.image());
+        original.pass(3_000);
+        startLease(copy);
+        original.pass(3_000);
+        second.store.objects.putAll(original.store.objects);
+
+        run(from(URL));
+
+        assertThat(second.image().gapsOf(ORDERS).floor()).isEqualTo(2 * FLOOR);
+    }
+
+    private void startLease(ClusterImage image) {
+        BrokerRef self = image.broker(RestoreRig.SELF).orElseThrow().ref();
+        BucketLease lease = new BucketLease(() -> self, () -> image, original.loop(), Duration.ofMinutes(1), 0);
+        new ClusterTaskRunner(self.id(), () -> image, original.loop(), BrokerMetrics.NONE)
+                .start(lease.renewal(RestoreRig.bucket(original).store()));
     }
 
     @Test
