@@ -16,8 +16,9 @@ import java.util.Optional;
 final class CompactionProgressTracker {
     private final PartitionFiles files;
     private final TombstoneHold hold = new TombstoneHold();
-    /** Any thread may read it. */
-    private volatile CompactionCheckpoint checkpoint;
+    private CompactionCheckpoint checkpoint;
+    /** The checkpoint for other threads. It is published before a swap removes tombstones, unlike the log's view. */
+    private volatile CompactionCheckpoint view;
 
     private long nextHorizonMs;
     private long truncationsBefore;
@@ -49,6 +50,7 @@ final class CompactionProgressTracker {
                 .orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
         this.lacksCopy = files.compactionCheckpoint().differ();
         // Logs compacted by the first version have no stored horizon. The next run computes it.
+        this.view = checkpoint;
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
 
@@ -189,8 +191,9 @@ final class CompactionProgressTracker {
         return nextHorizonMs;
     }
 
+    /** Any thread. */
     CompactionCheckpoint checkpoint() {
-        return checkpoint;
+        return view;
     }
 
     long markersGoneBelow() {
@@ -234,6 +237,7 @@ final class CompactionProgressTracker {
             lacksCopy = true;
             files.compactionCheckpoint().write(next);
             checkpoint = next;
+            view = next;
             lacksCopy = false;
         }
     }

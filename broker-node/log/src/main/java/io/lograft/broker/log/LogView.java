@@ -29,6 +29,7 @@ record LogView(
         LogTailCache.View tail,
         EpochHistory epochs,
         FlushMode flushMode,
+        long tombstoneMs,
         RemoteOffsetRange remote,
         KnownDamage damage) {
 
@@ -75,6 +76,7 @@ record LogView(
                 LogTailCache.View.EMPTY,
                 epochs.truncatedTo(endOffset),
                 flushMode,
+                tombstoneMs,
                 remote,
                 damage);
     }

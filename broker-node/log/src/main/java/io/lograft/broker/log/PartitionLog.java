@@ -445,9 +445,9 @@ public final class PartitionLog {
         return contents.config().isOfCoordinator();
     }
 
-    /** Returns {@code delete.retention.ms}. */
+    /** Returns {@code delete.retention.ms}. Safe on any thread. */
     public long tombstoneMs() {
-        return contents.config().cleanup().compaction().tombstoneMs();
+        return contents.view().tombstoneMs();
     }
 
     /** Returns {@code segment.ms}. */

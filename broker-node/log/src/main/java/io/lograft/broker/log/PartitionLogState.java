@@ -29,9 +29,7 @@ final class PartitionLogState {
     private final LogTailCache tail;
     private final DamagedRangeTracker damage;
     private final AppendTimeTracker appendTimes;
-    /** Any thread may read it. */
-    private volatile LogConfig config;
-
+    private LogConfig config;
     private LogView.Sealed sealed;
     /** Whether closed segments have newer times than their views. The next roll renews the views. */
     private boolean hasOutdatedViews;
@@ -226,6 +224,7 @@ final class PartitionLogState {
                 tail.view(),
                 epochs,
                 flushMode,
+                config.cleanup().compaction().tombstoneMs(),
                 remote,
                 damage.known());
     }
@@ -289,6 +288,7 @@ final class PartitionLogState {
 
     void reconfigure(LogConfig newer) {
         config = newer;
+        publish();
     }
 
     /** Replaces the snapshot at the end of a closed and flushed segment, durably. */

@@ -393,6 +393,11 @@ public final class LogDirectory implements AutoCloseable {
 
     // ---- journals
 
+    /** See {@link DirectoryJournals#hasTooMany}. */
+    public boolean hasTooManyJournals() {
+        return journals.hasTooMany();
+    }
+
     /** See {@link DirectoryJournals#begin}. */
     public Optional<WriteAheadJournal> beginJournal(int sizeBytesMax) throws IOException {
         return journals.begin(sizeBytesMax);

@@ -15,8 +15,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the write-ahead journals of one log directory: the journal that this process writes, and any that crashed
@@ -29,8 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryJournals {
     /** Bounds the space that a series of crashes takes, while the journals of former processes must stay. */
     public static final int FILES_MAX = 16;
-
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryJournals.class);
 
     /** On a small disk, the journal takes at most this part. */
     private static final int DISK_PART = 100;
@@ -53,17 +49,18 @@ public final class DirectoryJournals {
         return !former.isEmpty();
     }
 
+    /** Returns true if former processes have left so many journals that this one gets none. */
+    public boolean hasTooMany() {
+        return former.size() >= FILES_MAX;
+    }
+
     /**
      * Begins this process's journal, which writes nothing yet. Empty if the size or the disk is too small for one, or if
      * the directory has too many.
      */
     public synchronized Optional<WriteAheadJournal> begin(int sizeBytesMax) throws IOException {
         Check.that(current == null, store + " has a journal already");
-        if (former.size() >= FILES_MAX) {
-            LOG.warn(
-                    "{} keeps the journals of {} crashes, so each log has its own fsyncs until the next start",
-                    store,
-                    former.size());
+        if (hasTooMany()) {
             return Optional.empty();
         }
         int sizeBytes = (int) Math.min(sizeBytesMax, store.totalBytes() / DISK_PART);

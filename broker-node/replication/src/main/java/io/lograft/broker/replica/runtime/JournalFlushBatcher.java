@@ -68,6 +68,11 @@ public final class JournalFlushBatcher {
     /** Opens the journal. Must be called once, before the directory's replicas start. */
     public void begin(LogDirectory directory) throws IOException {
         journal = directory.beginJournal(settings.config().sizeBytes());
+        if (directory.hasTooManyJournals()) {
+            LOG.warn(
+                    "{} keeps the journals of many crashes, so each log has its own fsyncs until the next start",
+                    directory);
+        }
     }
 
     /** Returns the journal, or empty while the logs must fsync their segments directly. */
