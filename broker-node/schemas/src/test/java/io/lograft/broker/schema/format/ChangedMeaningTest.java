@@ -25,6 +25,8 @@ class ChangedMeaningTest {
             {'type':'long','logicalType':'timestamp-millis'} | {'type':'long','logicalType':'local-timestamp-millis'} | local-timestamp
             {'type':'int','logicalType':'date'} | {'type':'long','logicalType':'timestamp-millis'} | date
             {'type':'long','logicalType':'time-micros'} | ['double',{'type':'long','logicalType':'timestamp-micros'}] | time-micros
+            {'type':'int','logicalType':'date'} | [{'type':'long','logicalType':'timestamp-millis'},'double'] | timestamp-millis
+            {'type':'int','logicalType':'date'} | ['double',{'type':'long','logicalType':'timestamp-millis'}] |
             'long' | {'type':'long','logicalType':'timestamp-millis'} |
             {'type':'long','connect.name':'io.debezium.time.Timestamp'} | {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | timestamp-micros
             {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | {'type':'long','logicalType':'timestamp-millis'} | timestamp-micros

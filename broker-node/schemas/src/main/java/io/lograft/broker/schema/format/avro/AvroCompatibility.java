@@ -53,7 +53,7 @@ final class AvroCompatibility {
             return someBranch(reader, writer);
         }
         if (reader.getType() != writer.getType()) {
-            return PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType())
+            return isPromotion(reader, writer)
                     ? logicalTypes(reader, writer)
                     : SchemaCompatibilityIssues.refusal(
                             "is " + comparison.contrast(reader.getName(), writer.getName()),
@@ -71,17 +71,24 @@ final class AvroCompatibility {
         };
     }
 
+    private static boolean isPromotion(Schema reader, Schema writer) {
+        return PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType());
+    }
+
     private SchemaCompatibilityIssues someBranch(Schema union, Schema writer) {
         SchemaCompatibilityIssues closest = SchemaCompatibilityIssues.refusal(
                 "may be " + writer.getName() + " in " + comparison.writer() + ", but not in " + comparison.reader(),
                 comparison.fixFor("add that type to the union", "leave that type out"));
         List<Schema> candidates = candidates(union, writer);
-        // Avro takes the branch of the same type, even if another one could read the value too.
-        Optional<Schema> same = candidates.stream()
+        // Avro takes the branch of the same type, or else the first promotion, even if another one would fit better.
+        Optional<Schema> taken = candidates.stream()
                 .filter(branch -> !isNamed(branch) && branch.getType() == writer.getType())
-                .findFirst();
-        if (same.isPresent()) {
-            return pairs.compare(same.get(), writer);
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(branch -> isPromotion(branch, writer))
+                        .findFirst());
+        if (taken.isPresent()) {
+            return pairs.compare(taken.get(), writer);
         }
         for (Schema branch : candidates) {
             SchemaCompatibilityIssues found = pairs.compare(branch, writer);
