@@ -192,9 +192,8 @@ final class MetadataBackupCommands {
     static Optional<String> registryWarning(MetadataQuorumRestorer.Restored founded) {
         return founded.hasRegistry()
                 ? Optional.empty()
-                : Optional.of(
-                        "warning: these metadata have no schema registry. If schemas were registered since, their ids"
-                                + " are given again until you import them from the files that the brokers keep");
+                : Optional.of("warning: these metadata have no schema registry. If schemas were registered since, their"
+                        + " records cannot be decoded until you import them from the files that the brokers keep");
     }
 
     private static String names(List<String> users) {
@@ -217,6 +216,8 @@ final class MetadataBackupCommands {
         if (!founded.isFromLogs()) {
             steps.addAll(stepsForOlderMetadata(since));
         }
+        steps.add("if you use the built-in schema registry, which takes no new schemas until then: lograft schema"
+                + " config --mode READWRITE");
         steps.add("lograft metadata resume-deletions");
         List<String> lines = new ArrayList<>(List.of(
                 "retention and all other deletions are paused until the last step",

@@ -60,7 +60,8 @@ class MetadataBackupCommandsTest {
                         "delete each queue that was created since",
                         "longer retentions",
                         "topic restore",
-                        "11. lograft metadata resume-deletions");
+                        "lograft schema config --mode READWRITE",
+                        "12. lograft metadata resume-deletions");
     }
 
     @Test
@@ -69,7 +70,7 @@ class MetadataBackupCommandsTest {
                 Path.of("backup"), false, "id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
 
         assertThat(MetadataBackupCommands.registryWarning(founded).orElseThrow())
-                .contains("their ids are given again");
+                .contains("their records cannot be decoded");
         assertThat(MetadataBackupCommands.nextSteps(founded).toString())
                 .contains("before you start producers", "lograft schema import --from-logs");
     }
@@ -89,7 +90,7 @@ class MetadataBackupCommandsTest {
                 Optional.empty());
 
         assertThat(MetadataBackupCommands.nextSteps(founded).toString())
-                .contains("6. lograft metadata resume-deletions")
+                .contains("lograft schema config --mode READWRITE", "7. lograft metadata resume-deletions")
                 .doesNotContain("import", "repeat");
     }
 }

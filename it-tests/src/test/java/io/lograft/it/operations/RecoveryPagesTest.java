@@ -161,6 +161,7 @@ class RecoveryPagesTest {
         brokers.restart(VOTERS);
         page.repeat("metadata resume");
         page.type("add-voter 1");
+        page.type("schema config");
         page.type("resume-deletions");
         page.repeat("cluster health");
 

@@ -131,7 +131,7 @@ public enum Feature {
     /** A broker whose files are marked as a copy raises the metadata version itself. */
     COPY_RESTORES(11, "`cluster restore-files`"),
     /** A restore of the metadata sets the pause at any version, like {@link #PAUSED_DELETIONS}. */
-    PAUSED_SCHEMA_IDS(11, "no new schema ids after a change-over that has left schemas behind");
+    PAUSED_SCHEMA_IDS(11, "no new schema ids if a mirror leaves schemas behind");
 
     private final int version;
     private final String description;

@@ -17,7 +17,6 @@ import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
-import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -85,10 +84,10 @@ public final class MetadataBackupRestorer {
         settings.put(
                 GroupSettingTable.EARLIEST_RESET.key(),
                 EarliestResetPeriod.from(wallMs).toString());
-        // A registry that the backup knows skips ids by itself, after the unclean election of its log.
-        if (old.topic(InternalTopic.SCHEMAS.topicName()).isEmpty()) {
-            settings.put(OperationsSettingTable.SCHEMA_IDS_PAUSED.key(), "true");
-        }
+        // The registry's log may be missing from the backup, or survive only on a replica that was behind.
+        settings.put(
+                OperationsSettingTable.SCHEMA_IDS_PAUSED.key(),
+                String.valueOf(Math.max(1, old.dueSchemaIdJumps().orElse(0))));
         MetadataRecord changed = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
         return old.supports(Feature.DYNAMIC_SETTINGS)
                 ? List.of(changed)

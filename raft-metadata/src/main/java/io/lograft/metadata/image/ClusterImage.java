@@ -186,8 +186,17 @@ public final class ClusterImage {
 
     /** Returns true while records may name schema ids that the built-in registry lacks, so that it gives none. */
     public boolean areSchemaIdsPaused() {
-        return Boolean.parseBoolean(
-                settings(SettingsOwner.ALL_BROKERS).get(OperationsSettingTable.SCHEMA_IDS_PAUSED.key()));
+        return dueSchemaIdJumps().orElse(0) > 0;
+    }
+
+    /**
+     * Returns how many times the schema ids jump when their pause ends. It is 0 if an operator has ended the pause while
+     * a mirror ran, and empty if there is no pause otherwise.
+     */
+    public Optional<Integer> dueSchemaIdJumps() {
+        return Optional.ofNullable(
+                        settings(SettingsOwner.ALL_BROKERS).get(OperationsSettingTable.SCHEMA_IDS_PAUSED.key()))
+                .map(count -> Integer.valueOf(count.strip()));
     }
 
     /** Returns true while the cluster may delete only what a user asks for, as after a restore of the metadata. */

@@ -55,12 +55,13 @@ public final class OperationsSettingTable {
             .described("The number of replicas of __schemas, the topic that stores the built-in schema registry. It"
                     + " gets fewer if the cluster has fewer brokers.");
 
-    public static final Setting<Boolean> SCHEMA_IDS_PAUSED = ROWS.broker("schema.ids.paused", flag())
-            .byDefault(false)
+    public static final Setting<Integer> SCHEMA_IDS_PAUSED = ROWS.broker(
+                    "schema.ids.paused", ints(0, Integer.MAX_VALUE))
+            .byDefault(0)
             .changes(Setting.Change.ONLY_AT_RUN_TIME)
-            .described("If true, the built-in schema registry gives no new ids, because records may name ids that it"
-                    + " lacks. A mirror's change-over or a restore of the metadata sets it, and lograft schema config"
-                    + " --mode READWRITE removes it.");
+            .described("If above 0, the built-in schema registry gives no new ids, because records may name ids that it"
+                    + " lacks. A mirror or a restore of the metadata sets it. lograft schema config --mode READWRITE"
+                    + " ends the pause, and lets the ids jump this many times.");
 
     public static final Setting<String> SCHEMA_REGISTRY_URL = ROWS.broker(
                     "schema.registry.url", list("http://… or https://…, several with commas"))

@@ -10,13 +10,16 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,9 +84,29 @@ class MetadataBackupTest {
     }
 
     @Test
-    void aBackupFromBeforeTheFirstSchemaPausesTheIds() {
-        assertThat(MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L).areSchemaIdsPaused())
-                .isTrue();
+    void aRestorePausesTheSchemaIdsWhetherOrNotItKnowsTheRegistry() {
+        assertThat(dueJumpsAfterRestore()).contains(1);
+
+        world.submit(new MetadataCommand.CreateTopic(
+                new TopicId(7, 7),
+                InternalTopic.SCHEMAS.topicName(),
+                1,
+                3,
+                new TreeMap<>(),
+                TopicDefaults.STANDARD,
+                0,
+                true,
+                false));
+        assertThat(world.topic(InternalTopic.SCHEMAS.topicName())).isPresent();
+        assertThat(dueJumpsAfterRestore()).contains(1);
+
+        world.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("schema.ids.paused", "3")), new TreeSet<>(), false));
+        assertThat(dueJumpsAfterRestore()).contains(3);
+    }
+
+    private Optional<Integer> dueJumpsAfterRestore() {
+        return MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L).dueSchemaIdJumps();
     }
 
     @ParameterizedTest

@@ -9,9 +9,11 @@ import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,9 +29,10 @@ record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) imp
     }
 
     private static SchemaRegistryException paused() {
-        return SchemaRegistryErrorCode.NOT_PERMITTED.because("the registry gives no ids, because records may name ids"
-                + " that it lacks since a mirror's change-over or a restore; bring those schemas with \"lograft schema"
-                + " import\" if there are any, and then run \"lograft schema config --mode READWRITE\"");
+        return SchemaRegistryErrorCode.NOT_PERMITTED.because(
+                "the registry gives no ids, because mirrored or restored records"
+                        + " may name ids that it lacks; bring those schemas with \"lograft schema"
+                        + " import\" if there are any, and then run \"lograft schema config --mode READWRITE\"");
     }
 
     /** The ids jump first, because the operator may have found only some of the schemas, or none. */
@@ -40,16 +43,24 @@ record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) imp
             return;
         }
         if (image.supports(Feature.OFFSET_JUMPS)) {
-            var unused = store.change(SchemaIdJump.after(store.current(), 1)::decide);
+            var unused = store.change(
+                    SchemaIdJump.after(store.current(), image.dueSchemaIdJumps().orElseThrow())::decide);
         }
-        MetadataCommandReply reply = session.submit(new MetadataCommand.AlterSettings(
-                        SettingsOwner.ALL_BROKERS,
-                        new TreeMap<>(),
-                        new TreeSet<>(Set.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())),
-                        false))
-                .join();
+        MetadataCommandReply reply = session.submit(endOfPause(image)).join();
         if (!reply.isOk()) {
             throw SchemaRegistryErrorCode.STORE.because("the ids are still paused: " + reply.message());
         }
+    }
+
+    /** A mirror that has not ended would pause the ids again if the setting were removed. */
+    private static MetadataCommand endOfPause(ClusterImage image) {
+        String key = OperationsSettingTable.SCHEMA_IDS_PAUSED.key();
+        boolean staysAsZero = image.supports(Feature.PAUSED_SCHEMA_IDS)
+                && image.mirrors().all().stream().anyMatch(mirror -> mirror.state() != Mirror.State.ENDED);
+        return new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS,
+                new TreeMap<>(staysAsZero ? Map.of(key, "0") : Map.of()),
+                new TreeSet<>(staysAsZero ? Set.of() : Set.of(key)),
+                false);
     }
 }
