@@ -14,7 +14,9 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.model.OffsetGaps;
+import io.lograft.model.SchemaDefinition;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +54,7 @@ class TwoClustersTest {
             new org.apache.kafka.common.TopicPartition("orders", 0);
 
     @RegisterExtension
-    final ClusterProcesses east = new ClusterProcesses(1).withKafka();
+    final ClusterProcesses east = new ClusterProcesses(1).withKafka().withRegistry();
 
     @RegisterExtension
     final ClusterProcesses west = new ClusterProcesses(1).withKafka();
@@ -266,6 +268,52 @@ class TwoClustersTest {
                     .isEmpty();
             holder.close(Duration.ZERO);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aMirrorWithoutARegistryGivesNoSchemaIdThatItsRecordsUse() throws Exception {
+        SchemaDefinition refund = recordOfTwoLongs("Refund", "cents", "account");
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap())) {
+            old.admin().schemas().register("orders-value", recordOfTwoLongs("Payment", "account", "cents"));
+            new Operator(east).pipes("{\"account\":4711,\"cents\":250}\n", "produce orders --schema orders-value");
+            lograft(west, "mirror create old --from " + east.kafkaBootstrap()).orFail();
+            awaitEnd(cluster, "old", "orders-0", 1);
+            new Operator(west).sees("broker config", "schema.ids.paused");
+            assertThatThrownBy(() -> cluster.admin().schemas().register("refunds-value", refund))
+                    .hasMessageContaining("lograft schema import");
+            lograft(west, "schema config --mode READWRITE").orFail();
+            assertThat(cluster.admin()
+                            .schemas()
+                            .register("refunds-value", refund)
+                            .id())
+                    .isEqualTo(20_001);
+
+            assertThat(lograft(west, "mirror promote old").err()).contains("--accept schemas-not-copied");
+            assertThat(old.admin().describeTopic("orders").configs()).doesNotContainKey("read.only");
+            assertThat(lograft(west, "mirror promote old --accept schemas-not-copied")
+                            .out())
+                    .containsPattern("orders +0 +promoted +1");
+
+            SchemaDefinition fee = recordOfTwoLongs("Fee", "cents", "account");
+            assertThatThrownBy(() -> cluster.admin().schemas().register("fees-value", fee))
+                    .hasMessageContaining("lograft schema import");
+            lograft(west, "schema import --from http://" + east.registryAddress(1))
+                    .orFail();
+            lograft(west, "schema config --mode READWRITE").orFail();
+            assertThat(cluster.admin().schemas().register("fees-value", fee).id())
+                    .isEqualTo(40_001);
+            assertThat(lograft(west, "consume orders --decode --from-beginning --until-end")
+                            .orFail())
+                    .contains("{\"account\":4711,\"cents\":250}");
+        }
+    }
+
+    private static SchemaDefinition recordOfTwoLongs(String name, String first, String second) {
+        return SchemaDefinition.of("AVRO", """
+                {"type": "record", "name": "%s", "fields": [{"name": "%s", "type": "long"}, {"name": "%s", "type": "long"}]}
+                """.formatted(name, first, second));
     }
 
     /** The open transaction keeps the promotion from completing. Its client goes away too, or it would repeat the call. */

@@ -5,6 +5,7 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,15 +42,28 @@ public interface ChangeOverActions {
 
     record SourceEnds(SortedMap<TopicPartition, Long> stableOffsets, SortedMap<TopicPartition, Long> highWatermarks) {}
 
-    /** {@code blockedReason} says why no offsets were committed; empty if they were. */
-    record CopiedOffsets(Optional<String> blockedReason, Set<String> groups, List<String> notes) {}
+    /**
+     * The result of the last copy of the groups' offsets.
+     *
+     * @param blockedReason why no offsets were committed; empty if they were
+     * @param refusals why the offsets of single groups were not committed
+     */
+    record CopiedOffsets(
+            Optional<String> blockedReason, Set<String> groups, Map<String, String> refusals, List<String> notes) {}
 
     /**
-     * A serious finding of a check.
+     * A finding of a check.
      *
      * @param mayLackSchemas true if it means that records here may name schema ids that this cluster lacks
      */
-    record Problem(String kind, String text, boolean mayLackSchemas) {}
+    record Problem(String kind, String text, Effect effect, boolean mayLackSchemas) {
+        /** What a promotion does about a finding that is not accepted. */
+        public enum Effect {
+            CONTINUE,
+            CHECK_AGAIN,
+            REFUSE
+        }
+    }
 
     /** Returns metadata that include every change that {@link #submit} has made. */
     ClusterImage image();
@@ -93,13 +107,13 @@ public interface ChangeOverActions {
     void rewind(String group, SortedMap<TopicPartition, Long> offsets);
 
     /** Compares the clusters for these topics, or for all if there are none. It gives up on the source after the time. */
-    List<Problem> check(List<String> topics, long limitMs);
+    List<Problem> check(List<String> topics, Map<String, String> refusedGroups, long limitMs);
 
     /** Returns what the mirror found when it last compared the clusters by itself, or empty if that is not known. */
     Optional<List<Problem>> lastProblems();
 
-    /** Keeps this cluster's registry from giving ids, until an operator ends that. */
-    void pauseSchemaIds();
+    /** Keeps this cluster's registry from giving ids, until an operator ends that. They then jump so many times. */
+    void pauseSchemaIds(int jumpCount);
 
     /** Lets the ids of new schemas jump so many times. */
     void skipSchemaIds(int jumpCount);

@@ -33,15 +33,6 @@ record ChangeOverCompletion(
         return request.isFailover() && image.supports(Feature.OFFSET_JUMPS);
     }
 
-    /** The source's schema ids have jumped with its offsets, and no schema from after that need have been copied. */
-    int jumpsOfSource() {
-        return topics.values().stream()
-                .flatMap(id -> image.topic(id).stream())
-                .mapToInt(topic -> topic.growth().gapsOf(0).bounds().size() / 2)
-                .max()
-                .orElse(0);
-    }
-
     /** The topics whose jump would be the same are left out, which keeps the command small. */
     SortedMap<TopicId, List<Long>> farSourceEnds() {
         SortedMap<TopicId, List<Long>> ends = byTopic(MirrorPartitionReport::sourceEndOffset);

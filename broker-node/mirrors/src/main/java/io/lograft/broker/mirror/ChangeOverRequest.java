@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.ChangeOverActions.Problem.Effect;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -51,9 +52,7 @@ public record ChangeOverRequest(
 
     /** Returns why these findings stop a promotion, or empty if the request accepts all of them. */
     Optional<String> refusalOf(List<ChangeOverActions.Problem> problems) {
-        List<ChangeOverActions.Problem> open = problems.stream()
-                .filter(problem -> !accepted.contains(problem.kind()))
-                .toList();
+        List<ChangeOverActions.Problem> open = unaccepted(problems);
         if (open.isEmpty()) {
             return Optional.empty();
         }
@@ -65,6 +64,17 @@ public record ChangeOverRequest(
                 + ". \"" + ShellCommand.lograft("mirror check").argument(mirror) + "\" shows all findings. To promote"
                 + " in spite of them, add --accept "
                 + open.stream().map(ChangeOverActions.Problem::kind).distinct().collect(Collectors.joining(",")));
+    }
+
+    /** Returns true if a part of the source could not be compared, and the request does not accept that. */
+    boolean needsAnotherCheck(List<ChangeOverActions.Problem> problems) {
+        return unaccepted(problems).stream().anyMatch(problem -> problem.effect() == Effect.CHECK_AGAIN);
+    }
+
+    private List<ChangeOverActions.Problem> unaccepted(List<ChangeOverActions.Problem> problems) {
+        return problems.stream()
+                .filter(problem -> problem.effect() != Effect.CONTINUE && !accepted.contains(problem.kind()))
+                .toList();
     }
 
     /** Returns the names of those of the request's topics whose links are wanted. */

@@ -65,7 +65,7 @@ record ChangeOverRetries(ChangeOverActions actions, ChangeOverRequest request, R
         }
     }
 
-    private void pauseUnlessLate(String blockedReason) {
+    void pauseUnlessLate(String blockedReason) {
         if (actions.nowMs() >= request.deadlineMs()) {
             throw request.refusal(blockedReason);
         }

@@ -114,9 +114,9 @@ public final class MirrorChangeOver {
             store(Step.STOPPING);
             retries.waitWhile(this::copyStillRunning);
             if (asksSource) {
-                copyOffsetsAndAcls();
+                Map<String, String> refusedGroups = copyOffsetsAndAcls();
                 awaitDeletions();
-                List<Problem> accepted = checkClusters();
+                List<Problem> accepted = checkClusters(refusedGroups);
                 checkSourceUnchanged();
                 if (accepted.stream().anyMatch(Problem::mayLackSchemas)) {
                     pauseSchemaIds();
@@ -284,11 +284,13 @@ public final class MirrorChangeOver {
                         : Optional.of("a broker here does not answer, or is behind the metadata"));
     }
 
-    private void copyOffsetsAndAcls() {
+    /** Returns the groups whose offsets are not copied, with the reasons. */
+    private Map<String, String> copyOffsetsAndAcls() {
         ChangeOverActions.CopiedOffsets copied = retries.call(() -> actions.copyOffsets(names()));
         retries.requireNone(copied.blockedReason());
         notes.addAll(copied.notes());
         copiedGroups = copied.groups();
+        return copied.refusals();
     }
 
     /** Waits a while until the copies have deleted what they held for the former offsets. */
@@ -332,12 +334,21 @@ public final class MirrorChangeOver {
                 .toList();
     }
 
-    /** Gives the attempt up at a serious finding that the request does not accept. Returns the accepted ones. */
-    private List<Problem> checkClusters() {
-        List<Problem> problems = retries.call(
-                () -> actions.check(request.topics(), Math.max(CHECK_MS_MIN, request.deadlineMs() - actions.nowMs())));
-        retries.requireNone(request.refusalOf(problems));
-        return problems;
+    /**
+     * Gives the attempt up at a serious finding that the request does not accept, and returns the other findings. An
+     * incomplete comparison is repeated until the deadline.
+     */
+    private List<Problem> checkClusters(Map<String, String> refusedGroups) {
+        while (true) {
+            List<Problem> problems = retries.call(() -> actions.check(
+                    request.topics(), refusedGroups, Math.max(CHECK_MS_MIN, request.deadlineMs() - actions.nowMs())));
+            Optional<String> refusal = request.refusalOf(problems);
+            if (!request.needsAnotherCheck(problems)) {
+                retries.requireNone(refusal);
+                return problems;
+            }
+            retries.pauseUnlessLate(refusal.orElseThrow());
+        }
     }
 
     /** Gives the attempt up if the source has changed while the copy stopped. */
@@ -357,12 +368,30 @@ public final class MirrorChangeOver {
     /** Makes sure that this cluster gives no schema id that the lost source may have given. */
     private void keepSchemaIdsOfSource() {
         if (completion().jumps() && !mirror.source().registryUrl().isEmpty()) {
-            retries.run(() -> actions.skipSchemaIds(1 + completion().jumpsOfSource()), ChangeOverRetries::mayPass);
+            skipSchemaIds();
         } else if (actions.lastProblems()
                 .map(problems -> problems.stream().anyMatch(Problem::mayLackSchemas))
                 .orElse(true)) {
             pauseSchemaIds();
         }
+    }
+
+    /** A failover must not wait for the registry's log, so it pauses the ids if they cannot be skipped now. */
+    private void skipSchemaIds() {
+        if (!actions.image().supports(Feature.PAUSED_SCHEMA_IDS)) {
+            retries.run(() -> actions.skipSchemaIds(schemaJumpCount()), ChangeOverRetries::mayPass);
+            return;
+        }
+        try {
+            actions.skipSchemaIds(schemaJumpCount());
+        } catch (RequestFailedException failure) {
+            notes.add(failure.getMessage());
+            pauseSchemaIds();
+        }
+    }
+
+    private int schemaJumpCount() {
+        return SourceSchemaIds.jumpCount(actions.image(), topics.values());
     }
 
     /** The pause is in the metadata, so that a change-over does not depend on a registry that may not exist yet. */
@@ -375,7 +404,7 @@ public final class MirrorChangeOver {
             }
             return;
         }
-        retries.run(actions::pauseSchemaIds, ChangeOverRetries::mayPass);
+        retries.run(() -> actions.pauseSchemaIds(schemaJumpCount()), ChangeOverRetries::mayPass);
         notes.add(
                 "the copied records may name schemas that this cluster lacks, so its registry gives no ids; bring them"
                         + " with \"lograft schema import\", and then run \"lograft schema config --mode READWRITE\"");

@@ -3,11 +3,15 @@ package io.lograft.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.mirror.ChangeOverActions.Problem;
+import io.lograft.broker.mirror.ChangeOverActions.Problem.Effect;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.OffsetGaps;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -15,8 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** What a change-over does about serious findings. The mirror copies no schemas. */
 final class ChangeOverFindingsTest {
-    private static final Problem SCHEMAS = new Problem("schemas-not-copied", "the mirror copies no schemas", true);
-    private static final Problem DENIALS = new Problem("denials-missing", "eve may read here", false);
+    private static final Problem SCHEMAS =
+            new Problem("schemas-not-copied", "the mirror copies no schemas", Effect.REFUSE, true);
+    private static final Problem DENIALS = new Problem("denials-missing", "eve may read here", Effect.REFUSE, false);
+    private static final Problem UNREAD = new Problem("not-compared", "no answer", Effect.CHECK_AGAIN, false);
 
     private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
 
@@ -37,7 +43,7 @@ final class ChangeOverFindingsTest {
                 .hasMessageNotContaining("copies no schemas");
         assertThat(model.frozen).isEmpty();
         assertThat(model.states()).containsOnly(TopicLink.State.MIRRORING);
-        assertThat(model.areSchemaIdsPaused).isFalse();
+        assertThat(model.dueSchemaJumpCount).isZero();
     }
 
     @Test
@@ -46,7 +52,7 @@ final class ChangeOverFindingsTest {
         model.accepted = Set.of(SCHEMAS.kind(), DENIALS.kind());
         ModelChangeOver.Run run = model.promote().until(Action.COMPLETE);
 
-        assertThat(model.areSchemaIdsPaused).isTrue();
+        assertThat(model.dueSchemaJumpCount).isOne();
         assertThat(run.notes()).anyMatch(note -> note.contains("lograft schema import"));
         assertThat(model.states()).containsOnly(TopicLink.State.PROMOTED);
     }
@@ -58,12 +64,53 @@ final class ChangeOverFindingsTest {
         assertThat(pausesIds(Optional.of(List.of(DENIALS)))).isFalse();
     }
 
+    @Test
+    void aFindingThatIsNotSeriousPausesTheIdsWithoutARefusal() {
+        model.problems = Optional.of(List.of(new Problem("schemas-in-topic", "in _schemas", Effect.CONTINUE, true)));
+
+        model.promote().notes();
+
+        assertThat(model.dueSchemaJumpCount).isOne();
+    }
+
+    @Test
+    void aFailoverPausesTheIdsThatItCannotSkipAndCountsTheJumpsOfTheSource() {
+        ModelChangeOver lost = new ModelChangeOver();
+        lost.isRegistryDown = true;
+        lost.change(new MirrorChange.CopyGaps(lost.link("b").topic(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
+
+        assertThat(lost.failOver().notes()).anyMatch(note -> note.contains("--mode READWRITE"));
+        assertThat(lost.states()).containsOnly(TopicLink.State.FAILED_OVER);
+        assertThat(lost.dueSchemaJumpCount).isEqualTo(2);
+    }
+
+    @Test
+    void theCheckKnowsWhichGroupsTheLastCopyHasLeftOut() {
+        model.refusedGroups = Map.of("billing", "it has members here");
+
+        model.promote().notes();
+
+        assertThat(model.checkedRefusals).isEqualTo(model.refusedGroups);
+    }
+
+    @Test
+    void anIncompleteComparisonIsRepeatedUntilTheDeadline() {
+        model.problems = Optional.of(List.of(UNREAD));
+        assertThat(model.promote().failure()).hasMessageContainingAll("no answer", "--accept not-compared");
+
+        ModelChangeOver.Run run = model.promote().until(Action.CHECK).until(Action.SLEEP);
+        model.problems = Optional.of(List.of());
+        run.notes();
+
+        assertThat(model.states()).containsOnly(TopicLink.State.PROMOTED);
+    }
+
     private static boolean pausesIds(Optional<List<Problem>> problems) {
         ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
         lost.isSourceDown = true;
         lost.problems = problems;
         lost.failOver().notes();
         assertThat(lost.states()).containsOnly(TopicLink.State.FAILED_OVER);
-        return lost.areSchemaIdsPaused;
+        return lost.dueSchemaJumpCount > 0;
     }
 }

@@ -58,7 +58,10 @@ final class ModelChangeOver {
     boolean mayAlter = true;
     long sourceEnd = END;
     int schemaJumpCount;
-    boolean areSchemaIdsPaused;
+    int dueSchemaJumpCount;
+    boolean isRegistryDown;
+    Map<String, String> refusedGroups = Map.of();
+    Map<String, String> checkedRefusals = Map.of();
     Set<String> accepted = Set.of();
 
     /** Empty if the mirror has not compared the clusters by itself. */
@@ -359,7 +362,9 @@ final class ModelChangeOver {
 
         @Override
         public CopiedOffsets copyOffsets(SortedSet<String> topics) {
-            return atSource(Action.COPY_OFFSETS, () -> new CopiedOffsets(Optional.empty(), copiedGroups, List.of()));
+            return atSource(
+                    Action.COPY_OFFSETS,
+                    () -> new CopiedOffsets(Optional.empty(), copiedGroups, refusedGroups, List.of()));
         }
 
         @Override
@@ -386,7 +391,8 @@ final class ModelChangeOver {
         }
 
         @Override
-        public List<Problem> check(List<String> topics, long limitMs) {
+        public List<Problem> check(List<String> topics, Map<String, String> refusals, long limitMs) {
+            checkedRefusals = refusals;
             return atSource(Action.CHECK, () -> problems.orElse(List.of()));
         }
 
@@ -396,13 +402,18 @@ final class ModelChangeOver {
         }
 
         @Override
-        public void pauseSchemaIds() {
-            run.perform(Action.PAUSE_SCHEMA_IDS, () -> areSchemaIdsPaused = true);
+        public void pauseSchemaIds(int jumpCount) {
+            run.perform(Action.PAUSE_SCHEMA_IDS, () -> dueSchemaJumpCount = jumpCount);
         }
 
         @Override
         public void skipSchemaIds(int jumpCount) {
-            run.perform(Action.SKIP_SCHEMA_IDS, () -> schemaJumpCount += jumpCount);
+            run.perform(Action.SKIP_SCHEMA_IDS, () -> {
+                if (isRegistryDown) {
+                    throw new RequestFailedException(ErrorCode.UNAVAILABLE, "__schemas has no leader");
+                }
+                return schemaJumpCount += jumpCount;
+            });
         }
 
         private <T> T atSource(Action action, Supplier<T> work) {

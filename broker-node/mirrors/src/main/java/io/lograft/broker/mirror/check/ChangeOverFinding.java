@@ -42,6 +42,7 @@ public record ChangeOverFinding(Kind kind, List<String> subjects, String problem
         GROUPS_AT_SOURCE(false),
         GROUPS_BEHIND(false),
         PRODUCERS_RECENT(false),
+        SCHEMAS_IN_TOPIC(false),
         WRITES_DENIED_AT_SOURCE(false),
         ACLS_NOT_ENFORCED(false),
         USERS_UNVERIFIED(false),

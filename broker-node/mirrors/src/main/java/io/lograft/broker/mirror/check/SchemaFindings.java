@@ -4,6 +4,8 @@ import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.model.InternalTopic;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the schemas that consumers or producers would miss here. */
@@ -14,27 +16,42 @@ public record SchemaFindings(CheckedTopics topics) {
 
     /**
      * For a mirror without a registry. Kafka's protocol shows only whether the source has a registry's topic. A registry
-     * whose topic is copied can move here with it.
+     * whose topic is copied can move here with it, but the built-in one lacks its schemas even then.
      */
     public Stream<ChangeOverFinding> withoutRegistry(SourceClusterMetadata source) {
-        return ChangeOverFinding.about(
-                Kind.SCHEMAS_NOT_COPIED,
-                REGISTRY_TOPICS.stream()
-                        .filter(name -> source.topics().containsKey(name) && !isHere(name))
-                        .toList(),
-                "the mirror copies no schemas, but a registry keeps some in the source's topic",
-                "create the mirror with --schema-registry URL, or copy them with \"lograft schema import\" and accept this");
+        if (isSettled()) {
+            return Stream.empty();
+        }
+        Map<Boolean, List<String>> byIsCopied = REGISTRY_TOPICS.stream()
+                .filter(name -> source.topics().containsKey(name))
+                .collect(Collectors.partitioningBy(this::isCopied));
+        return Stream.concat(
+                ChangeOverFinding.about(
+                        Kind.SCHEMAS_NOT_COPIED,
+                        byIsCopied.get(false),
+                        "the mirror copies no schemas, but a registry keeps some in the source's topic",
+                        "create the mirror with --schema-registry URL, or copy them with \"lograft schema import\" and accept this"),
+                ChangeOverFinding.about(
+                        Kind.SCHEMAS_IN_TOPIC,
+                        byIsCopied.get(true),
+                        "the built-in registry lacks the schemas that another registry keeps in the copied topic",
+                        "move that registry here, or copy its schemas with \"lograft schema import\""));
     }
 
     /** This cluster's own registry proves nothing, unless an operator has resumed its ids after the change-over. */
-    private boolean isHere(String registryTopic) {
-        return (!registryTopic.equals(InternalTopic.SCHEMAS.topicName())
-                        && topics.image().topic(registryTopic).isPresent())
-                || (topics.hasEnded()
-                        && !topics.image().areSchemaIdsPaused()
-                        && topics.image()
-                                .topic(InternalTopic.SCHEMAS.topicName())
-                                .isPresent());
+    private boolean isSettled() {
+        return topics.hasEnded()
+                && !topics.image().areSchemaIdsPaused()
+                && topics.image().topic(InternalTopic.SCHEMAS.topicName()).isPresent();
+    }
+
+    /** A topic of the same name that this mirror has not made has other schemas. */
+    private boolean isCopied(String registryTopic) {
+        return topics.image()
+                .topic(registryTopic)
+                .flatMap(topic -> topics.image().mirrors().link(topic.id()))
+                .filter(link -> link.mirror().equals(topics.mirror().name()))
+                .isPresent();
     }
 
     /** {@code notes} are those of a copy of the source's registry. */

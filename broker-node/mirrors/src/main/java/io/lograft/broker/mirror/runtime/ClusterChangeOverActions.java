@@ -12,17 +12,13 @@ import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.client.Access;
-import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
-import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CheckMirrorRequest;
-import io.lograft.proto.v1.MirrorFinding;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +28,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -147,6 +142,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
                         : Optional.of("producers still write to " + Amount.some(copied.behind())
                                 + " at the source; stop them first"),
                 copied.copiedGroups(),
+                copied.refusals(),
                 notes);
     }
 
@@ -194,12 +190,17 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     }
 
     @Override
-    public List<Problem> check(List<String> topics, long limitMs) {
+    public List<Problem> check(List<String> topics, Map<String, String> refusedGroups, long limitMs) {
         CheckMirrorRequest request = CheckMirrorRequest.newBuilder()
                 .setName(mirror.name())
                 .addAllTopics(topics)
                 .build();
-        return problemsIn(attempt(() -> new MirrorCheck(context, request).ofStillSource(mirror, loop, limitMs)));
+        List<Problem> problems = MirrorCheck.problemsIn(
+                attempt(() -> new MirrorCheck(context, request).ofStillSource(mirror, loop, refusedGroups, limitMs)));
+        if (problems.stream().anyMatch(problem -> problem.effect() == Problem.Effect.CHECK_AGAIN)) {
+            loop.disconnect();
+        }
+        return problems;
     }
 
     @Override
@@ -207,27 +208,12 @@ final class ClusterChangeOverActions implements ChangeOverActions {
         return latestStatus
                 .map(MirrorStatusSnapshot::syncStatus)
                 .filter(UpkeepStatus::hasFindingsAgeMs)
-                .map(upkeep -> problemsIn(upkeep.getFindingsList()));
-    }
-
-    private static List<Problem> problemsIn(List<MirrorFinding> findings) {
-        return findings.stream()
-                .filter(MirrorFinding::getSerious)
-                .map(finding -> new Problem(
-                        finding.getKind(),
-                        finding.getProblem() + "; " + finding.getCure(),
-                        MirrorCheck.mayLackSchemas(finding)))
-                .toList();
+                .map(upkeep -> MirrorCheck.problemsIn(upkeep.getFindingsList()));
     }
 
     @Override
-    public void pauseSchemaIds() {
-        MetadataCommand pause = new MetadataCommand.AlterSettings(
-                SettingsOwner.ALL_BROKERS,
-                new TreeMap<>(Map.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key(), "true")),
-                new TreeSet<>(),
-                false);
-        attempt(() -> await(context.metadata().submit(pause).thenAccept(MirrorFailures::check)));
+    public void pauseSchemaIds(int jumpCount) {
+        attempt(() -> await(new SchemaIdPause(context).begin(jumpCount)));
     }
 
     @Override

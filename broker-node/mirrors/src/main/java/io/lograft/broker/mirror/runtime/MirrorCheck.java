@@ -4,6 +4,7 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.broker.mirror.ChangeOverRequest;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -42,33 +44,60 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         Function<MirrorComparison, List<ChangeOverFinding>> producers =
                 request.getQuick() ? comparison -> List.of() : MirrorComparison::ofProducers;
         return CheckMirrorResponse.newBuilder()
-                .addAllFindings(
-                        MirrorTaskLoop.runHere(context, mirror, loop -> check(mirror, loop, limitMs, producers)))
+                .addAllFindings(MirrorTaskLoop.runHere(
+                        context,
+                        mirror,
+                        loop -> check(mirror, loop, limitMs, producers, UpkeepStatus::getRefusedGroupsMap)))
                 .build();
     }
 
-    /** Checks in the task of a promotion, which has watched the source's producers itself. */
-    List<MirrorFinding> ofStillSource(Mirror mirror, MirrorLoop loop, long limitMs) {
-        return check(mirror, loop, limitMs, MirrorComparison::ofRecordsLeftBehind);
+    /** Checks in the task of a promotion, which has watched the source's producers and copied the offsets itself. */
+    List<MirrorFinding> ofStillSource(Mirror mirror, MirrorLoop loop, Map<String, String> refusedGroups, long limitMs) {
+        return check(mirror, loop, limitMs, MirrorComparison::ofRecordsLeftBehind, upkeep -> refusedGroups);
     }
 
-    /** Returns true if the finding leaves open whether this cluster has all schemas of the source. */
-    static boolean mayLackSchemas(MirrorFinding finding) {
-        return finding.getKind().equals(ChangeOverFinding.Kind.SCHEMAS_NOT_COPIED.word())
-                || (finding.getKind().equals(ChangeOverFinding.Kind.NOT_COMPARED.word())
+    /** Returns what these findings mean for a change-over. */
+    static List<Problem> problemsIn(List<MirrorFinding> findings) {
+        return findings.stream()
+                .map(finding -> new Problem(
+                        finding.getKind(),
+                        finding.getProblem() + "; " + finding.getCure(),
+                        effectOf(finding),
+                        mayLackSchemas(finding)))
+                .toList();
+    }
+
+    private static Problem.Effect effectOf(MirrorFinding finding) {
+        if (is(finding, ChangeOverFinding.Kind.NOT_COMPARED)) {
+            return Problem.Effect.CHECK_AGAIN;
+        }
+        return finding.getSerious() ? Problem.Effect.REFUSE : Problem.Effect.CONTINUE;
+    }
+
+    /** Returns true if the finding leaves open whether the built-in registry has all schemas of the source. */
+    private static boolean mayLackSchemas(MirrorFinding finding) {
+        return is(finding, ChangeOverFinding.Kind.SCHEMAS_NOT_COPIED)
+                || is(finding, ChangeOverFinding.Kind.SCHEMAS_IN_TOPIC)
+                || (is(finding, ChangeOverFinding.Kind.NOT_COMPARED)
                         && !Collections.disjoint(finding.getSubjectsList(), List.of(SOURCE, MirrorComparison.SCHEMAS)));
+    }
+
+    private static boolean is(MirrorFinding finding, ChangeOverFinding.Kind kind) {
+        return finding.getKind().equals(kind.word());
     }
 
     private List<MirrorFinding> check(
             Mirror mirror,
             MirrorLoop loop,
             long limitMs,
-            Function<MirrorComparison, List<ChangeOverFinding>> producers) {
+            Function<MirrorComparison, List<ChangeOverFinding>> producers,
+            Function<UpkeepStatus, Map<String, String>> refusedGroups) {
         UpkeepStatus upkeep =
                 await(MirrorStatusSnapshot.of(context, mirror.name())).syncStatus();
         List<MirrorFinding> findings = new ArrayList<>();
-        CompletableFuture<List<ChangeOverFinding>> compared =
-                Task.queue(1).supply(() -> compare(mirror, loop, upkeep, producers));
+        CompletableFuture<List<ChangeOverFinding>> compared = Task.queue(1)
+                .supply(() ->
+                        compare(mirror, loop, upkeep.getRefusedTopicsMap(), refusedGroups.apply(upkeep), producers));
         try {
             if (!Task.awaitUpTo(limitMs, compared)) {
                 throw MirrorFailures.ofSource("it has not answered within " + Amount.ofSeconds(limitMs / 1_000));
@@ -94,7 +123,8 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
     private List<ChangeOverFinding> compare(
             Mirror mirror,
             MirrorLoop loop,
-            UpkeepStatus upkeep,
+            Map<String, String> refusedTopics,
+            Map<String, String> refusedGroups,
             Function<MirrorComparison, List<ChangeOverFinding>> producers) {
         SourceClusterClient source = loop.source();
         MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
@@ -105,8 +135,8 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
             }
         }
         MirrorComparison comparison = new MirrorComparison(context, topics, source, atSource);
-        List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(upkeep.getRefusedTopicsMap()));
-        findings.addAll(comparison.ofClients(upkeep.getRefusedGroupsMap()));
+        List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(refusedTopics));
+        findings.addAll(comparison.ofClients(refusedGroups));
         findings.addAll(comparison.ofSchemas());
         findings.addAll(producers.apply(comparison));
         findings.sort(Comparator.comparing(ChangeOverFinding::kind));

@@ -195,6 +195,7 @@ final class MirrorMetadataSyncer {
         try {
             MirrorTopicSync sync = MirrorTopicSync.read(
                     context, mirror, loop.source(), await(loop.source().view()));
+            await(new SchemaIdPause(context).beginIfSchemasStayBehind(mirror, sync.view()));
             SortedMap<String, String> refusals = sync.apply();
             topicNotes = sync.notes(refusals);
             leftOut = sync.leftOut();

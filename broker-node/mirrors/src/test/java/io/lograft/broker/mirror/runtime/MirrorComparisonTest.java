@@ -15,6 +15,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
@@ -29,11 +30,13 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.model.FlushMode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.lang.reflect.Proxy;
@@ -46,6 +49,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -133,6 +137,47 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                         tuple(Kind.SCHEMAS_NOT_COPIED, List.of("_schemas")));
         assertThat(finding(Kind.TOPIC_OVERLOOKED).cure())
                 .contains("lograft mirror alter old --topic='__heartbeat\\.shop'");
+    }
+
+    @Test
+    void theCopiedTopicOfAnotherRegistryPausesTheIdsButStopsNoPromotion() {
+        offer("_schemas");
+        assertThat(inTask(readTopics()::apply)).isEmpty();
+
+        assertThat(MirrorCheck.problemsIn(MirrorCheck.messages(findings())))
+                .extracting(Problem::kind, Problem::effect, Problem::mayLackSchemas)
+                .containsExactly(tuple("schemas-in-topic", Problem.Effect.CONTINUE, true));
+    }
+
+    @Test
+    void anUnrelatedTopicOfTheSameNameHasNoSchemasOfTheSource() {
+        change(new MirrorChange.Select("old", List.of(), List.of("_schemas")));
+        here.topic(new TopicId(8, 8), "_schemas", 1);
+        offer("_schemas");
+
+        assertThat(MirrorCheck.problemsIn(MirrorCheck.messages(findings())))
+                .extracting(Problem::kind, Problem::effect, Problem::mayLackSchemas)
+                .contains(tuple("schemas-not-copied", Problem.Effect.REFUSE, true));
+    }
+
+    @Test
+    void aRunningMirrorPausesTheIdsUntilAnOperatorHasEndedThePause() {
+        assertThat(dueJumpsAfterARound()).isEmpty();
+        offer("_schemas");
+        assertThat(dueJumpsAfterARound()).contains(1);
+
+        change(new MirrorChange.CopyGaps(
+                here.image().topic("orders").orElseThrow().id(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
+        assertThat(dueJumpsAfterARound()).contains(2);
+
+        here.submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("schema.ids.paused", "0")), new TreeSet<>(), false));
+        assertThat(dueJumpsAfterARound()).contains(0);
+    }
+
+    private Optional<Integer> dueJumpsAfterARound() {
+        new SchemaIdPause(context).beginIfSchemasStayBehind(MIRROR, view).join();
+        return here.image().dueSchemaIdJumps();
     }
 
     @Test
