@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The last step of a failover, which sets the {@linkplain FailoverGroupsAtRisk groups at risk} to the first record. It
- * replaces no offset that was committed in this cluster, so a repeated command is harmless. Owned by: the change-over's
- * task.
+ * replaces no offset that was committed in this cluster, so a repeated command is harmless. A group with such an offset
+ * stays at risk unless it is at the first record. Owned by: the change-over's task.
  */
 public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest request) {
     private static final long RETRY_MS = 10_000;
@@ -26,7 +27,11 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
 
     /** Returns what a failover of these topics would do if no group had members. */
     public static Result plan(ClusterImage image, String mirror, Set<String> topics, MirrorLocalOffsets groups) {
-        return result(rewinds(image, mirror, topics, groups), "would start", List.of());
+        return result(
+                rewinds(image, mirror, topics, groups),
+                groups.movedGroupsAtRisk(image, mirror, topics),
+                "would start",
+                List.of());
     }
 
     /** Rewinds the groups that have no members. The others, and those without a coordinator, get a note. */
@@ -47,7 +52,7 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
                         + refused.getMessage());
             }
         });
-        return result(done, "start", refusals);
+        return result(done, groups.movedGroupsAtRisk(image, request.mirror(), topics), "start", refusals);
     }
 
     /** Older coordinators cannot spare the offsets that were committed here. */
@@ -71,16 +76,25 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
     }
 
     private static Result result(
-            Map<String, SortedMap<TopicPartition, Long>> rewinds, String verb, List<String> refusals) {
+            Map<String, SortedMap<TopicPartition, Long>> rewinds,
+            Set<String> moved,
+            String verb,
+            List<String> refusals) {
         List<String> notes = new ArrayList<>();
         MirrorLocalOffsets.noteOn(
                         rewinds.keySet().stream()
-                                .filter(group -> !rewinds.get(group).isEmpty())
+                                .filter(group -> !rewinds.get(group).isEmpty() && !moved.contains(group))
                                 .toList(),
                         "these groups " + verb + " again at the first record, because their offsets were not copied,"
                                 + " or are ahead of the copied results")
                 .ifPresent(notes::add);
+        MirrorLocalOffsets.noteOn(
+                        moved,
+                        "these groups have committed here, so they have skipped records unless they were rewound before that")
+                .ifPresent(notes::add);
         notes.addAll(refusals);
-        return new Result(Set.copyOf(rewinds.keySet()), notes);
+        Set<String> safe = new TreeSet<>(rewinds.keySet());
+        safe.removeAll(moved);
+        return new Result(safe, notes);
     }
 }

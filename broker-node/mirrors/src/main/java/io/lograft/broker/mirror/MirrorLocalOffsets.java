@@ -82,6 +82,27 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
     }
 
     /**
+     * Returns the mirror's groups at risk that have committed here beyond the first record of one of their partitions at
+     * risk. Such a commit does not show whether the group was rewound before it.
+     */
+    SortedSet<String> movedGroupsAtRisk(ClusterImage image, String mirror, Set<String> failedOverTopics) {
+        Set<Map.Entry<String, TopicPartition>> moved = offsets.stream()
+                .filter(offset -> failedOverTopics.contains(offset.partition().topic()))
+                .filter(offset -> offset.isOwn() && offset.offset() > starts.getOrDefault(offset.partition(), -1L))
+                .map(offset -> Map.entry(offset.group().name(), offset.partition()))
+                .collect(Collectors.toSet());
+        SortedSet<String> groups = new TreeSet<>();
+        image.mirrors().progress(mirror).groupsAtRisk().forEach((group, entries) -> {
+            if (entries.stream()
+                    .flatMap(entry -> FailoverGroupsAtRisk.partitionsOf(entry, image).stream())
+                    .anyMatch(partition -> moved.contains(Map.entry(group, partition)))) {
+                groups.add(group);
+            }
+        });
+        return groups;
+    }
+
+    /**
      * Returns the offsets. A group at risk that has not committed here needs all records, also once it is rewound, so it
      * stands where the copied records began for it.
      */

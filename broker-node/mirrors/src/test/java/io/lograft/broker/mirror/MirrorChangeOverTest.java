@@ -187,8 +187,25 @@ final class MirrorChangeOverTest {
 
         assertThat(failover.notes())
                 .contains("group running is NOT rewound: it has members")
+                .anyMatch(note -> note.startsWith("these groups have committed here") && note.endsWith(": moved"))
                 .anyMatch(note -> note.startsWith("these groups start again") && note.endsWith(": ahead, missing"));
         assertThat(model.rewound).isEqualTo(Map.of("ahead", Map.of(input, 2L), "missing", Map.of(input, 2L)));
+    }
+
+    @Test
+    void aGroupAtRiskThatHasCommittedHereIsSafeOnlyAtTheFirstRecord() {
+        TopicPartition input = new TopicPartition("a", 0);
+        model.change(new MirrorChange.NameGroupsAtRisk(
+                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("stopped", List.of("a"), "reset", List.of("a")))));
+        MirrorLocalOffsets here = new MirrorLocalOffsets(
+                List.of(
+                        new Offset(new Group("stopped", false, false), input, 6, 0, true),
+                        new Offset(new Group("reset", false, false), input, 2, 0, true)),
+                new TreeMap<>(Map.of(input, 2L)));
+
+        assertThat(FailoverGroupRewind.plan(model.image(), ModelChangeOver.MIRROR, Set.of("a"), here)
+                        .safeGroups())
+                .containsExactly("reset");
     }
 
     private static long floor(ModelChangeOver of) {
