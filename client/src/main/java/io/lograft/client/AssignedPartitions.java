@@ -91,6 +91,10 @@ final class AssignedPartitions {
         assigned.put(partition, added);
         if (committed != null) {
             added.resumeAt(committed.offset(), committed.leaderEpoch());
+            if (committed.isFirstRecord() && isFromNowOn()) {
+                // The coordinator answers so only for a while, and the next consumer would then start at the end.
+                lookup.get().accept(committed.offset());
+            }
         } else if (isFromNowOn()) {
             added.beginAt(fromNowOn, lookup.get());
         } else if (reset != null) {

@@ -59,6 +59,20 @@ class ConsumerStartTest {
     }
 
     @Test
+    void aStartAtTheFirstRecordAfterAFailoverIsCommittedToo() {
+        fake.createTopic("orders", 1);
+        produce(0, 3);
+        fake.deleteRecordsBelow(FIRST, 2);
+        fake.groups.answerWithFirstRecord(FIRST, 2);
+
+        try (Consumer consumer = cluster.consumer("billing", LATEST_MANUAL).subscribe("orders")) {
+            assertThat(read(consumer, 1)).extracting(ConsumerRecord::offset).containsExactly(2L);
+        }
+
+        assertThat(fake.groups.committed(FIRST)).isEqualTo(2);
+    }
+
+    @Test
     void aPartitionThatMovesUnreadIsReadFromWhereItsFirstReaderBegan() {
         fake.createTopic("orders", 2);
         Consumer first = cluster.consumer("billing", LATEST).subscribe("orders");

@@ -36,6 +36,7 @@ public final class FakeGroups {
     private final FakeCluster cluster;
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Map<PartitionId, CommittedOffset> offsets = new TreeMap<>();
+    private final Map<PartitionId, CommittedOffset> firstRecords = new TreeMap<>();
     private final List<CommitOffsetsRequest> commits = new ArrayList<>();
     private int epoch;
     private int coordinator = 1;
@@ -343,6 +344,21 @@ public final class FakeGroups {
         return request.getGenerationId() == member.epoch ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
     }
 
+    /** Makes fetches answer with this offset while the group has committed none, as after a failover. */
+    public void answerWithFirstRecord(TopicPartition partition, long offset) {
+        synchronized (cluster) {
+            TopicId topic = cluster.topics.get(partition.topic()).id;
+            firstRecords.put(
+                    new PartitionId(topic, partition.partition()),
+                    CommittedOffset.newBuilder()
+                            .setTopicId(WireBytes.topicId(topic))
+                            .setPartition(partition.partition())
+                            .setOffset(offset)
+                            .setLeaderEpoch(-1)
+                            .build());
+        }
+    }
+
     void fetch(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> out) {
         synchronized (cluster) {
             fetches++;
@@ -350,8 +366,10 @@ public final class FakeGroups {
                 out.onError(GrpcErrors.exception(fetchRefusal, "no offsets now"));
                 return;
             }
+            Map<PartitionId, CommittedOffset> answer = new TreeMap<>(firstRecords);
+            answer.putAll(offsets);
             out.onNext(FetchOffsetsResponse.newBuilder()
-                    .addAllOffsets(offsets.values())
+                    .addAllOffsets(answer.values())
                     .build());
             out.onCompleted();
         }

@@ -91,7 +91,11 @@ final class GroupMemberProtoCodec {
         for (CommittedOffset offset : response.getOffsetsList()) {
             points.put(
                     id(offset),
-                    new OffsetCommitEntry(offset.getOffset(), offset.getLeaderEpoch(), offset.getMetadata()));
+                    new OffsetCommitEntry(
+                            offset.getOffset(),
+                            offset.getLeaderEpoch(),
+                            offset.getMetadata(),
+                            offset.getCommittedAtMs() == 0));
             committedAtMs.put(id(offset), offset.getCommittedAtMs());
         }
         return FetchedGroupOffsets.of(points, committedAtMs);
