@@ -37,9 +37,17 @@ record EarliestResetRenewal(Admin admin) {
                     .map(GroupSettingTable.EARLIEST_RESET::read)
                     .map(EarliestResetPeriod::note);
         }
-        EarliestResetPeriod period = EarliestResetPeriod.from(System.currentTimeMillis());
+        EarliestResetPeriod period = renewed(setting(cluster, key), System.currentTimeMillis());
         admin.operations().alterBrokers(Map.of(key, period.toString()), List.of());
         return Optional.of(period.note());
+    }
+
+    /** Returns the period that begins now, and does not end before the one that is set. */
+    static EarliestResetPeriod renewed(Optional<String> setting, long wallMs) {
+        EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs);
+        return setting.map(GroupSettingTable.EARLIEST_RESET::read)
+                .map(begun::and)
+                .orElse(begun);
     }
 
     private Optional<String> setting(ClusterDescription cluster, String key) {

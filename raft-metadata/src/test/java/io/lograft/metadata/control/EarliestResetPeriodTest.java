@@ -68,6 +68,15 @@ final class EarliestResetPeriodTest {
     }
 
     @Test
+    void restoredMetadataKeepsAProlongedPeriod() {
+        EarliestResetPeriod prolonged = EarliestResetPeriod.from(NOW_MS + 7 * DAY_MS);
+        set(prolonged.toString());
+
+        assertThat(MetadataBackupRestorer.of(world.image(), NOW_MS).earliestReset(NOW_MS))
+                .contains(prolonged);
+    }
+
+    @Test
     void votersOfAnOlderVersionDecideAsBefore() {
         world.useVersion(Feature.EARLIEST_RESET.version() - 1);
 
