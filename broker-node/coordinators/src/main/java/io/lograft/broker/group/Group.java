@@ -50,6 +50,11 @@ public interface Group {
         return Optional.empty();
     }
 
+    /** Returns the name of the protocol that the members of a classic group have chosen. Empty for other groups. */
+    default String protocolName() {
+        return "";
+    }
+
     /** Returns false if no member subscribes to this topic. */
     boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics);
 

@@ -208,9 +208,12 @@ public final class GroupShard {
                     "groups and queues wait, because the metadata may be older than the logs; see lograft cluster health");
             return;
         }
-        List<String> changelogs = isStreamsJoin(request) ? topics.unconfirmedChangelogs(request.groupId()) : List.of();
+        List<String> changelogs =
+                isOfStreamsMember(request) ? topics.unconfirmedChangelogs(request.groupId()) : List.of();
         if (!changelogs.isEmpty()) {
-            context.refuse(requestId, ErrorCode.BUSY, "this application " + StreamsChangelogs.reason(changelogs));
+            // A restore of files brings members back. They must give up their tasks, and then wait in their next join.
+            ErrorCode code = request instanceof GroupRequest.Join ? ErrorCode.BUSY : ErrorCode.UNKNOWN_MEMBER;
+            context.refuse(requestId, code, "this application " + StreamsChangelogs.reason(changelogs));
             return;
         }
         switch (request) {
@@ -264,10 +267,21 @@ public final class GroupShard {
         };
     }
 
-    private static boolean isStreamsJoin(GroupRequest request) {
-        return request instanceof GroupRequest.Join join
-                && join.protocols().stream()
-                        .anyMatch(protocol -> protocol.name().equals(StreamsChangelogs.ASSIGNOR));
+    /** Returns true for the requests by which a member of a Kafka Streams application joins, stays or commits. */
+    private boolean isOfStreamsMember(GroupRequest request) {
+        return switch (request) {
+            case GroupRequest.Join join ->
+                join.protocols().stream().anyMatch(protocol -> protocol.name().equals(StreamsChangelogs.ASSIGNOR));
+            case GroupRequest.Sync _, GroupRequest.Heartbeat _ -> hasStreamsMembers(request.groupId());
+            case CommitOffsets commit -> !commit.member().isOutsider() && hasStreamsMembers(commit.groupId());
+            case GroupRequest.CommitInTransaction commit -> hasStreamsMembers(commit.groupId());
+            default -> false;
+        };
+    }
+
+    private boolean hasStreamsMembers(String groupId) {
+        Group group = groups.get(groupId);
+        return group != null && !group.isEmpty() && group.protocolName().equals(StreamsChangelogs.ASSIGNOR);
     }
 
     private boolean isShareGroup(String groupId) {

@@ -133,6 +133,11 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
+    public String protocolName() {
+        return rebalance.protocolName();
+    }
+
+    @Override
     public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         return !rebalance.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)
                 || members.all().stream()
