@@ -110,8 +110,8 @@ public final class RestoreFilesCommand implements Callable<Integer> {
                             + " new one. To end that once all applications have committed, run: "
                             + ShellCommand.lograft("broker config")
                                     .option("--remove", GroupSettingTable.EARLIEST_RESET.key()));
-            out.println("note: a Kafka Streams application with state stores then waits until you reset it, or run: "
-                    + StreamsChangelogs.releaseCommand("APPLICATION-ID"));
+            out.println("note: a Kafka Streams application with state stores then waits for you; "
+                    + StreamsChangelogs.cure("APPLICATION-ID"));
             if (raisesVersion) {
                 out.println("note: that start waits for all voters, and raises the metadata version to "
                         + Feature.COPY_RESTORES.version() + ", so no broker of an earlier version can join");

@@ -104,6 +104,46 @@ class GroupCommandsTest {
     }
 
     @Test
+    void aChangelogThatMayBeAnotherApplicationsIsReleasedOnlyByName() {
+        String generated = "billing-KSTREAM-AGGREGATE-STATE-STORE-0000000003-changelog";
+        markChangelogs(generated, "billing-v2-totals-changelog");
+
+        assertThat(run("group", "release", "billing")).isEqualTo(1);
+        assertThat(err).contains("UNSAFE_CHANGE", "--topic billing-v2-totals-changelog");
+        assertThat(run("group", "release", "billing", "--topic", "orders")).isEqualTo(2);
+
+        assertThat(run("group", "release", "billing", "--topic", generated)).isZero();
+        assertThat(out).contains("still waits for billing-v2-totals-changelog");
+
+        assertThat(run("group", "release", "billing-v2"))
+                .as("billing may have the store v2-totals")
+                .isEqualTo(1);
+        assertThat(run("group", "release", "billing-v2", "--topic", "billing-v2-totals-changelog"))
+                .isZero();
+        assertThat(out).startsWith("released group billing-v2");
+    }
+
+    @Test
+    void changelogsWhoseNamesFitOneApplicationAreReleasedTogether() {
+        markChangelogs("billing-totals-changelog", "billing-KTABLE-SUPPRESS-STATE-STORE-0000000007-changelog");
+
+        assertThat(run("group", "release", "billing")).isZero();
+        assertThat(out).startsWith("released group billing").contains("totals", "SUPPRESS");
+    }
+
+    /** The topics keep another setting, because a description without any means that they are hidden. */
+    private void markChangelogs(String... topics) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            for (String topic : topics) {
+                brokers.createTopic(topic, 1);
+                cluster.admin()
+                        .alterTopic(
+                                topic, Map.of("changelog.unconfirmed", "true", "cleanup.policy", "compact"), List.of());
+            }
+        }
+    }
+
+    @Test
     void offsetsAreReset() {
         assertThat(run("group", "reset-offsets", "billing", "--shift-by", "-5", "--dry-run"))
                 .isZero();

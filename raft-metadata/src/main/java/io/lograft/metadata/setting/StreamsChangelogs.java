@@ -2,15 +2,13 @@ package io.lograft.metadata.setting;
 
 import io.lograft.model.Amount;
 import io.lograft.model.ShellCommand;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The rules by which a Kafka Streams application waits for its operator after a failover or a cluster's restore.
@@ -26,6 +24,10 @@ public final class StreamsChangelogs {
 
     private static final Pattern NAME = Pattern.compile(".+-.+-changelog");
 
+    /** Follows the id if the store's name has no hyphen, or if Kafka Streams has generated it. */
+    private static final Pattern UNAMBIGUOUS_STORE =
+            Pattern.compile("-([^-]+|(KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+[0-9]{10}(-store)?)-changelog");
+
     private StreamsChangelogs() {}
 
     /** Returns true for a name of the form {@code APPLICATION-STORE-changelog}. */
@@ -38,9 +40,13 @@ public final class StreamsChangelogs {
         return topic.startsWith(application + "-") && isChangelog("a" + topic.substring(application.length()));
     }
 
-    /** Returns the longest of the groups' ids that the changelog may belong to. */
-    public static Optional<String> applicationOf(String topic, Collection<String> groups) {
-        return groups.stream().filter(group -> mayBelongTo(topic, group)).max(Comparator.comparingInt(String::length));
+    /**
+     * Returns true if a changelog that may belong to this application may also belong to another one. That is one of the
+     * groups, or an application with a longer id whose group has not come back.
+     */
+    public static boolean isAmbiguous(String topic, String application, Collection<String> groups) {
+        return !UNAMBIGUOUS_STORE.matcher(topic.substring(application.length())).matches()
+                || groups.stream().anyMatch(group -> !group.equals(application) && mayBelongTo(topic, group));
     }
 
     /** Returns true if the topic with these settings makes its application wait. */
@@ -57,18 +63,20 @@ public final class StreamsChangelogs {
         return marked;
     }
 
-    /** Returns one note for each application of these changelogs, and one for those whose group is not known. */
+    /** Returns one note for each group that these changelogs may belong to, and one for those that fit no group. */
     public static List<String> notes(Collection<String> changelogs, Collection<String> groups) {
-        Map<String, List<String>> byApplication = changelogs.stream()
-                .sorted()
-                .collect(Collectors.groupingBy(
-                        topic -> applicationOf(topic, groups).orElse("APPLICATION-ID"),
-                        TreeMap::new,
-                        Collectors.toList()));
+        SortedMap<String, List<String>> byApplication = new TreeMap<>();
+        for (String topic : changelogs.stream().sorted().toList()) {
+            List<String> applications =
+                    groups.stream().filter(group -> mayBelongTo(topic, group)).toList();
+            for (String application : applications.isEmpty() ? List.of("APPLICATION-ID") : applications) {
+                byApplication
+                        .computeIfAbsent(application, _ -> new ArrayList<>())
+                        .add(topic);
+            }
+        }
         return byApplication.entrySet().stream()
-                .map(one -> "a Kafka Streams application " + reason(one.getValue())
-                        + ". For exact results, reset the application. To continue with these stores, run: "
-                        + releaseCommand(one.getKey()))
+                .map(one -> "a Kafka Streams application " + reason(one.getValue()) + "; " + cure(one.getKey()))
                 .toList();
     }
 
@@ -78,7 +86,9 @@ public final class StreamsChangelogs {
                 + " behind it (" + Amount.some(changelogs) + ")";
     }
 
-    public static String releaseCommand(String application) {
-        return ShellCommand.lograft("group release").argument(application).toString();
+    /** Returns the steps that end the wait. An application that still runs would continue with its local stores. */
+    public static String cure(String application) {
+        return "stop it, and delete its state directories. Then reset it for exact results, or continue with the stores"
+                + " in its changelogs: " + ShellCommand.lograft("group release").argument(application);
     }
 }

@@ -52,8 +52,7 @@ public record ExplainFindingsCollector(Admin admin) {
                 ? List.of()
                 : List.of(new Finding(
                         StreamsChangelogs.reason(changelogs),
-                        "for exact results, reset the Kafka Streams application; to continue with these stores: "
-                                + StreamsChangelogs.releaseCommand(application)));
+                        "if it is a Kafka Streams application, " + StreamsChangelogs.cure(application)));
     }
 
     /** Diagnoses a queue from its description. */

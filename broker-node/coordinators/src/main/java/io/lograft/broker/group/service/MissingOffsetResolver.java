@@ -28,7 +28,8 @@ import java.util.function.Supplier;
  * {@code auto.offset.reset} only if it gets no offset, so this also protects clients that know nothing of it.
  *
  * <p>A mirror's offset counts as missing if its record is deleted. It is older than the group's last offset at the
- * source, and a consumer would answer it with {@code auto.offset.reset} too.
+ * source, and a consumer would answer it with {@code auto.offset.reset} too. Only the leader knows whether that record is
+ * deleted, so a mirror's offset is not answered without it.
  *
  * <p>It stores nothing, because reading offsets must not create a group. Thread-safe.
  */
