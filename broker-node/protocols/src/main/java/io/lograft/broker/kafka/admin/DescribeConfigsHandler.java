@@ -44,7 +44,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
 
     /** The topic settings that Kafka does not have. The manual's file for MirrorMaker has the same pattern. */
     static final Pattern OWN_TOPIC_KEYS = Pattern.compile(
-            "flush.mode|read.only|remote.upload.interval.ms|remote.restore.hold.ms|.*schema.validation.*|.*subject.name.strategy");
+            "flush.mode|read.only|changelog.unconfirmed|remote.upload.interval.ms|remote.restore.hold.ms|.*schema.validation.*|.*subject.name.strategy");
 
     private final KafkaMetadataView cluster;
     private final EffectiveSettingResolver sources;
