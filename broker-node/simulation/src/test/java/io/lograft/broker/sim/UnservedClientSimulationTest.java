@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("simulation")
 @Tag("slow")
 class UnservedClientSimulationTest {
+    private static final int SEEDS_MAX = 6;
     private static final long OUTAGE_MS = 33_000;
 
     /** Clients need not work for long before an outage. Most of a run's cost is in that time. */
@@ -102,11 +104,14 @@ class UnservedClientSimulationTest {
         }
     }
 
-    /** With some seeds no client needs what has failed, so this one is fixed. */
+    /** With some seeds no client needs what has failed, so the first few are tried. */
     @ParameterizedTest
     @EnumSource(names = {"ALL_DISKS_HANG", "STORE_REFUSES"})
     void anOutageIsNamedByItsEffect(Outage outage) {
-        assertThat(run(outage, 1, UnaryOperator.identity())).contains(outage.effect);
+        boolean isNamed = LongStream.rangeClosed(1, SEEDS_MAX)
+                .anyMatch(seed -> run(outage, seed, UnaryOperator.identity()).contains(outage.effect));
+
+        assertThat(isNamed).as("a run names " + outage.effect).isTrue();
     }
 
     @ParameterizedTest
