@@ -17,6 +17,7 @@ import io.lograft.metadata.ratis.ImageDigest;
 import io.lograft.metadata.ratis.MetadataConflicts;
 import io.lograft.metadata.ratis.MetadataRevision;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
 import java.util.HashMap;
@@ -136,7 +137,9 @@ final class MetadataConflictTrackerTest {
         resumeDeletions();
         tick();
 
-        assertThat(image.settings(SettingsOwner.ALL_BROKERS)).containsOnlyKeys(GroupSettingTable.EARLIEST_RESET.key());
+        assertThat(image.settings(SettingsOwner.ALL_BROKERS))
+                .containsOnlyKeys(
+                        GroupSettingTable.EARLIEST_RESET.key(), OperationsSettingTable.SCHEMA_IDS_PAUSED.key());
         assertThat(tracker.conflicts()).isEqualTo(MetadataConflicts.NONE);
     }
 }
