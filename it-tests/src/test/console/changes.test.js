@@ -115,7 +115,9 @@ test("a group's offsets are reset and deleted, and then the group", async () => 
   await begin(address, `Delete group ${group}`, "delete-group", { group });
   await submit();
   await row("billing");
-  assert.deepEqual(await boss.column(1), ["billing", "invoicing"]);
+  // Only the whole suite has the flood, whose consumer is in "invoicing".
+  const others = (await boss.column(1)).filter((name) => name !== "invoicing");
+  assert.deepEqual(others, ["billing"]);
 });
 
 test("a group of tokens gets a role, and loses it", async () => {

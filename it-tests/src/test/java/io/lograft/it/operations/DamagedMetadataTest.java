@@ -65,7 +65,6 @@ class DamagedMetadataTest {
     /** A new term begins a new file of the Raft log. */
     @Test
     @Order(2)
-    @Tag("long")
     void aVoterWithoutFileDescriptorsRestartsWhenItHasSomeAgain() throws Exception {
         // The voters connect to each other while they still can.
         operator.sees("metadata transfer-leader 2", "2");

@@ -16,7 +16,6 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,11 +103,12 @@ class UnservedClientSimulationTest {
         }
     }
 
-    /** With some seeds no client needs what has failed, so the first few are tried. */
+    /** With some seeds no client needs what has failed, so a few are tried. */
     @ParameterizedTest
     @EnumSource(names = {"ALL_DISKS_HANG", "STORE_REFUSES"})
+    @Tag("seeded")
     void anOutageIsNamedByItsEffect(Outage outage) {
-        boolean isNamed = LongStream.rangeClosed(1, SEEDS_MAX)
+        boolean isNamed = TestSeeds.atLeast(SEEDS_MAX).stream()
                 .anyMatch(seed -> run(outage, seed, UnaryOperator.identity()).contains(outage.effect));
 
         assertThat(isNamed).as("a run names " + outage.effect).isTrue();
@@ -118,6 +118,7 @@ class UnservedClientSimulationTest {
     @EnumSource(
             names = {"ALL_DISKS_HANG", "STORE_REFUSES"},
             mode = EnumSource.Mode.EXCLUDE)
+    @Tag("seeded")
     void aCoordinatorsOutageIsNamedByItsEffect(Outage outage) {
         anOutageIsNamedByItsEffect(outage);
     }
