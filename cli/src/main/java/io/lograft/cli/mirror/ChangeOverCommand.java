@@ -79,7 +79,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
                         throw new CliFailure(
                                 "UNSAFE_CHANGE",
                                 "the topics are writable, but " + Amount.present(groups.size(), "group")
-                                        + " not rewound; stop their consumers, and run the printed reset-offsets commands");
+                                        + " not rewound; stop their consumers, and run the printed reset-offsets commands, unless you have done that since the failover");
                     }
                 });
     }

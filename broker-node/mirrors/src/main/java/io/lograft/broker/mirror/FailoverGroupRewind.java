@@ -34,8 +34,13 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
                 List.of());
     }
 
-    /** Rewinds the groups that have no members. The others, and those without a coordinator, get a note. */
-    Result run(MirrorLocalOffsets groups) {
+    /**
+     * Rewinds the groups that have no members. The others, and those without a coordinator, get a note.
+     *
+     * @param madeWritable the topics of this run. In those of an earlier one, a rewound group has read on since. A repeated
+     *     command has none, and checks all.
+     */
+    Result run(MirrorLocalOffsets groups, Set<String> madeWritable) {
         ClusterImage image = actions.image();
         Set<String> topics = request.topicsIn(image, link -> link.state() == TopicLink.State.FAILED_OVER);
         long endMs = actions.nowMs() + RETRY_MS;
@@ -52,7 +57,8 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
                         + refused.getMessage());
             }
         });
-        return result(done, groups.movedGroupsAtRisk(image, request.mirror(), topics), "start", refusals);
+        Set<String> checked = madeWritable.isEmpty() ? topics : madeWritable;
+        return result(done, groups.movedGroupsAtRisk(image, request.mirror(), checked), "start", refusals);
     }
 
     /** Older coordinators cannot spare the offsets that were committed here. */

@@ -461,7 +461,7 @@ public final class MirrorChangeOver {
         if (topics.isEmpty()) {
             notes.add("no topic was read-only any more");
         }
-        FailoverGroupRewind.Result rewound = new FailoverGroupRewind(actions, request).run(groups);
+        FailoverGroupRewind.Result rewound = new FailoverGroupRewind(actions, request).run(groups, names());
         notes.addAll(rewound.notes());
         return new Outcome(names(), List.copyOf(notes), groups, rewound.safeGroups());
     }

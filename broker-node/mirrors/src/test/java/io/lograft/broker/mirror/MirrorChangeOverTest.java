@@ -193,6 +193,20 @@ final class MirrorChangeOverTest {
     }
 
     @Test
+    void theNextStepOfAFailoverDoesNotNameAGroupThatHasReadOnSinceItsRewind() {
+        TopicPartition input = new TopicPartition("a", 0);
+        model.change(new MirrorChange.NameGroupsAtRisk(
+                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("shipping", List.of("a")))));
+        model.groups = Optional.of(new MirrorLocalOffsets(List.of(), new TreeMap<>(Map.of(input, 2L))));
+        model.failOver("a").notes();
+        model.groups = Optional.of(new MirrorLocalOffsets(
+                List.of(new Offset(new Group("shipping", false, false), input, 6, 0, true)),
+                new TreeMap<>(Map.of(input, 2L))));
+
+        assertThat(model.failOver().notes()).noneMatch(note -> note.contains("shipping"));
+    }
+
+    @Test
     void aGroupAtRiskThatHasCommittedHereIsSafeOnlyAtTheFirstRecord() {
         TopicPartition input = new TopicPartition("a", 0);
         model.change(new MirrorChange.NameGroupsAtRisk(
