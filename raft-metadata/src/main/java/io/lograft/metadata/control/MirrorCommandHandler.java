@@ -9,10 +9,12 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.MirrorTopicSelector;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
@@ -154,7 +156,26 @@ public final class MirrorCommandHandler {
     private static MetadataCommandResult define(ClusterImage image, Mirror mirror) {
         return check(image, mirror)
                 .map(refusal -> new MetadataCommandResult(List.of(), refusal))
-                .orElseGet(() -> done(List.of(new MetadataRecord.MirrorRecord(mirror))));
+                .orElseGet(() -> {
+                    List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.MirrorRecord(mirror)));
+                    if (image.mirrors().named(mirror.name()).isEmpty()) {
+                        records.addAll(allowPauseOfSchemaIds(image));
+                    }
+                    return done(records);
+                });
+    }
+
+    /** An operator who has ended a pause has done that for the mirrors of that time, and not for a new one. */
+    private static List<MetadataRecord> allowPauseOfSchemaIds(ClusterImage image) {
+        if (!image.supports(Feature.PAUSED_SCHEMA_IDS)
+                || !image.dueSchemaIdJumps().equals(Optional.of(0))) {
+            return List.of();
+        }
+        SortedSet<String> removed = new TreeSet<>(List.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key()));
+        return DynamicSettings.alter(
+                        image,
+                        new MetadataCommand.AlterSettings(SettingsOwner.ALL_BROKERS, new TreeMap<>(), removed, false))
+                .records();
     }
 
     private static MetadataCommandResult switchTo(ClusterImage image, Mirror mirror, Mirror.State state) {

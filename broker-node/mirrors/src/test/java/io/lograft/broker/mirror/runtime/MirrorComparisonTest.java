@@ -173,6 +173,15 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         here.submit(new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("schema.ids.paused", "0")), new TreeSet<>(), false));
         assertThat(dueJumpsAfterARound()).contains(0);
+
+        change(new MirrorChange.Define(new Mirror(
+                "next",
+                new Mirror.Source("other:9092", "", "other-id"),
+                Mirror.Selection.ALL,
+                0,
+                false,
+                Mirror.State.RUNNING)));
+        assertThat(here.image().dueSchemaIdJumps()).as("for a new mirror").isEmpty();
     }
 
     private Optional<Integer> dueJumpsAfterARound() {
