@@ -288,7 +288,7 @@ class TwoClustersTest {
                             .schemas()
                             .register("refunds-value", refund)
                             .id())
-                    .isEqualTo(20_001);
+                    .isGreaterThan(20_000);
 
             assertThat(lograft(west, "mirror promote old").err()).contains("--accept schemas-not-copied");
             assertThat(old.admin().describeTopic("orders").configs()).doesNotContainKey("read.only");

@@ -157,7 +157,9 @@ record BackupRestoreWiring(
                 parts.config().storage().log().cleanup(),
                 offsets,
                 (saved, jumpCount) -> CompletableFuture.runAsync(
-                        () -> SchemaRegistryBackupAdapter.restore(saved, jumpCount, schemas::change), work));
+                        () -> SchemaRegistryBackupAdapter.restore(
+                                saved, jumpCount, loop.clock().wallMs(), schemas::change),
+                        work));
         if (config.url().isPresent()) {
             keepSweeping(context);
             remote.tasks().start(cluster.continuation());

@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
@@ -43,8 +44,8 @@ record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) imp
             return;
         }
         if (image.supports(Feature.OFFSET_JUMPS)) {
-            var unused = store.change(
-                    SchemaIdJump.after(store.current(), image.dueSchemaIdJumps().orElseThrow())::decide);
+            var unused = store.change(SchemaIdJump.after(
+                    store.current(), image.dueSchemaIdJumps().orElseThrow(), Clock.SYSTEM.wallMs())::decide);
         }
         MetadataCommandReply reply = session.submit(endOfPause(image)).join();
         if (!reply.isOk()) {

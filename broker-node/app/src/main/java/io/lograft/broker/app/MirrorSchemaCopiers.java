@@ -142,7 +142,8 @@ final class MirrorSchemaCopiers {
         public CompletableFuture<Void> skipIds(int jumpCount) {
             return start(() -> {
                 try {
-                    var unused = store.change(SchemaIdJump.after(store.current(), jumpCount)::decide);
+                    var unused =
+                            store.change(SchemaIdJump.after(store.current(), jumpCount, Clock.SYSTEM.wallMs())::decide);
                     return null;
                 } catch (SchemaRegistryException refused) {
                     throw new RequestFailedException(

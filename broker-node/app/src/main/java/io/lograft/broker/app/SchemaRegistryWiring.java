@@ -108,7 +108,8 @@ final class SchemaRegistryWiring {
                         session::image,
                         () -> session.barrier().thenAccept(index -> {}),
                         session::submit,
-                        parts.peers()::channelTo),
+                        parts.peers()::channelTo,
+                        Clock.SYSTEM),
                 Clock.SYSTEM,
                 security.authorizer().requests().unserved());
         ledLog = new SchemaLogLeaderServiceApi(

@@ -41,6 +41,7 @@ public final class SchemaRegistryBackupAdapter {
     public static void restore(
             SchemaRegistryBackupFile saved,
             int jumpCount,
+            long wallMs,
             Consumer<Function<SchemaRegistryImage, SchemaRegistryWriteResult<SchemaTransfer.Outcome>>> change) {
         try {
             if (saved.content().hasRemaining()) {
@@ -48,7 +49,8 @@ public final class SchemaRegistryBackupAdapter {
             }
             if (jumpCount > 0) {
                 change.accept(
-                        SchemaIdJump.after(SchemaRegistryRecordCodec.imageOf(saved.content()), jumpCount)::decide);
+                        SchemaIdJump.after(SchemaRegistryRecordCodec.imageOf(saved.content()), jumpCount, wallMs)
+                                ::decide);
             }
         } catch (SchemaRegistryException | IOException refused) {
             throw new RequestFailedException(

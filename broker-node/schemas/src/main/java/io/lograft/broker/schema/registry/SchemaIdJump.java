@@ -15,15 +15,28 @@ public record SchemaIdJump(int floor) {
     /** A jump skips at least so many ids. */
     private static final int STEP = 10_000;
 
-    /** {@code jumpCount} is 1, plus one for each other cluster that may have continued the same copy. */
-    public static SchemaIdJump after(SchemaRegistryImage copy, int jumpCount) {
+    /** The start of 2026. */
+    private static final long ORIGIN_SECONDS = 1_767_225_600;
+
+    /** Leaves half of the ids to a cluster whose clock is far ahead. */
+    private static final long SECONDS_MAX = 1_000_000_000;
+
+    /**
+     * Returns a jump that also avoids the ids after jumps which the copy does not know of. It passes the seconds of the clock,
+     * which advance faster than schemas are registered. So two jumps from the same copy do not arrive at the same id.
+     *
+     * @param jumpCount 1, plus one for each other cluster that is known to have continued the same copy
+     */
+    public static SchemaIdJump after(SchemaRegistryImage copy, int jumpCount, long wallMs) {
+        long seconds = Math.clamp(wallMs / 1_000 - ORIGIN_SECONDS, 0, SECONDS_MAX);
         long reached = copy.idOwners().stream().mapToInt(copy::highestId).max().orElse(0);
-        return new SchemaIdJump(Math.clamp((reached / STEP + 2L * jumpCount) * STEP, 0, Integer.MAX_VALUE - STEP));
+        long floor = (Math.max(reached, seconds) / STEP + 2L * jumpCount) * STEP + seconds % STEP;
+        return new SchemaIdJump(Math.clamp(floor, 0, Integer.MAX_VALUE - STEP));
     }
 
     /** Returns the jump for a log that has lost so many records. Each may have assigned an id, and one may have been a jump. */
-    public static SchemaIdJump afterLoss(SchemaRegistryImage rest, long lostCount) {
-        return after(rest, 2 + Math.clamp(lostCount / STEP, 0, STEP));
+    public static SchemaIdJump afterLoss(SchemaRegistryImage rest, long lostCount, long wallMs) {
+        return after(rest, 2 + Math.clamp(lostCount / STEP, 0, STEP), wallMs);
     }
 
     public boolean isMadeIn(SchemaRegistryImage image) {

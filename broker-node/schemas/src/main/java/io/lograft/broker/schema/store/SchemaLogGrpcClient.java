@@ -2,6 +2,7 @@ package io.lograft.broker.schema.store;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
@@ -44,7 +45,8 @@ public record SchemaLogGrpcClient(
         Supplier<ClusterImage> image,
         FreshMetadataBarrier barrier,
         MetadataCommandSubmitter controller,
-        Function<BrokerId, Optional<? extends Channel>> channels)
+        Function<BrokerId, Optional<? extends Channel>> channels,
+        Clock clock)
         implements SchemaLog {
     /** Longer than the leader waits for a commit. */
     private static final long RESPONSE_MS_MAX = SchemaLogLeaderServiceApi.COMMIT_MS_MAX + 1_000;
@@ -92,7 +94,7 @@ public record SchemaLogGrpcClient(
         int jumpCount = image.get().remote().copyRestore().dueSchemaJumpCount();
         if (jumpCount > 0) {
             RestoreStep step = new RestoreStep.SetSchemaIdFloor(
-                    SchemaIdJump.after(registry, jumpCount).floor());
+                    SchemaIdJump.after(registry, jumpCount, clock.wallMs()).floor());
             MetadataCommandReply reply = controller
                     .submit(new MetadataCommand.RestoreFromStorage(step))
                     .join();

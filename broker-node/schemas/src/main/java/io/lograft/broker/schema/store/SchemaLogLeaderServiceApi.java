@@ -116,7 +116,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
         readable = replay(readable, partition, offset, endOffset);
         AppendSchemaLogRequest.Builder jump =
                 AppendSchemaLogRequest.newBuilder().setOffset(endOffset);
-        SchemaIdJump.afterLoss(readable, lostCount)
+        SchemaIdJump.afterLoss(readable, lostCount, clock.wallMs())
                 .decide(readable)
                 .records()
                 .forEach(record -> jump.addEntries(SchemaRegistryRecordCodec.encode(record)));

@@ -3,13 +3,16 @@ package io.lograft.broker.schema.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.SchemaDefinition;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SchemaIdJumpTest {
     private final SchemaRegistryImage copy =
             SchemaRegistryImage.EMPTY.apply(List.of(new SchemaRegistryRecord.HighestId(new SchemaId(".", 100_007))));
-    private final SchemaIdJump jump = SchemaIdJump.after(copy, 1);
+    private final SchemaIdJump jump = SchemaIdJump.after(copy, 1, 0);
     private final SchemaRegistryImage restored = copy.apply(jump.decide(copy).records());
 
     private static int nextId(SchemaRegistryImage image, String subject) {
@@ -30,8 +33,27 @@ final class SchemaIdJumpTest {
     @Test
     void aRepeatChangesNothingButAnotherRestoreJumpsFurther() {
         assertThat(jump.decide(restored).records()).isEmpty();
-        assertThat(SchemaIdJump.after(copy, 2).floor()).isEqualTo(140_000);
-        assertThat(SchemaIdJump.after(restored, 1).floor()).isEqualTo(140_000);
+        assertThat(SchemaIdJump.after(copy, 2, 0).floor()).isEqualTo(140_000);
+        assertThat(SchemaIdJump.after(restored, 1, 0).floor()).isEqualTo(140_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 100_007, 900_000_000})
+    void twoJumpsThatKnowNothingOfEachOtherLeaveAnIdForEachSecondBetweenThem(int highest) {
+        SchemaRegistryImage shared = SchemaRegistryImage.EMPTY.apply(
+                List.of(new SchemaRegistryRecord.HighestId(new SchemaId(".", highest))));
+        long firstMs = Instant.parse("2027-01-10T12:00:00Z").toEpochMilli();
+
+        int first = SchemaIdJump.after(shared, 1, firstMs).floor();
+        int second = SchemaIdJump.after(shared, 1, firstMs + 600_000).floor();
+
+        assertThat(first).isGreaterThanOrEqualTo(highest + 10_000);
+        assertThat(Math.abs(second - first)).isGreaterThanOrEqualTo(600);
+    }
+
+    @Test
+    void aClockThatIsFarAheadLeavesIds() {
+        assertThat(SchemaIdJump.after(copy, 1, Long.MAX_VALUE).floor()).isLessThan(Integer.MAX_VALUE / 2);
     }
 
     @Test

@@ -117,7 +117,8 @@ final class SchemaUsers implements CombinedPart {
             if (leader instanceof LeaderLookupResult.Missing(Failure failure)) {
                 throw new RequestFailedException(failure);
             }
-            SchemaRegistryBackupAdapter.restore(saved, jumpCount, rule -> change(in, rule));
+            // With a clock that stands still, the count of jumps alone must keep the ids apart.
+            SchemaRegistryBackupAdapter.restore(saved, jumpCount, 0, rule -> change(in, rule));
         });
     }
 
