@@ -16,8 +16,7 @@ import java.util.Optional;
 final class CompactionProgressTracker {
     private final PartitionFiles files;
     private final TombstoneHold hold = new TombstoneHold();
-    private CompactionCheckpoint checkpoint;
-    /** The checkpoint for other threads. It is published before a swap removes tombstones, unlike the log's view. */
+    /** The stored checkpoint, which any thread may read. It is published before a swap removes tombstones, unlike the log's view. */
     private volatile CompactionCheckpoint view;
 
     private long nextHorizonMs;
@@ -45,13 +44,12 @@ final class CompactionProgressTracker {
     /** If both files of the checkpoint are lost, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
-        this.checkpoint = files.compactionCheckpoint()
+        this.view = files.compactionCheckpoint()
                 .read()
                 .orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
         this.lacksCopy = files.compactionCheckpoint().differ();
         // Logs compacted by the first version have no stored horizon. The next run computes it.
-        this.view = checkpoint;
-        this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
+        this.nextHorizonMs = view.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
 
     Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
@@ -63,7 +61,7 @@ final class CompactionProgressTracker {
         CompactionPolicy.Plan plan = CompactionPolicy.plan(
                 shapes,
                 stableEnd,
-                Math.max(checkpoint.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
+                Math.max(view.cleanedTo(), Math.min(inheritedCleanedTo, stableEnd)),
                 cleanup.compaction(),
                 nowMs);
         long horizonMs = hold.releases(nextHorizonMs) ? nextHorizonMs : Long.MAX_VALUE;
@@ -90,7 +88,7 @@ final class CompactionProgressTracker {
             return false;
         }
         // The checkpoint has to record the loss of tombstones before the swap removes them.
-        store(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
+        store(view.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
         markersGoneBelow = Math.max(markersGoneBelow, replacement.markersGoneBelow());
         Segment placed = replacement.swapIn(nowMs);
         placed.lastAppendAt(old.getLast().retained().lastAppendMs());
@@ -125,22 +123,22 @@ final class CompactionProgressTracker {
         }
         // A run for tombstones may end below the progress that a copy has inherited.
         storeProgress(
-                Math.max(checkpoint.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0),
+                Math.max(view.cleanedTo(), truncations == truncationsBefore ? result.cleanedTo() : 0),
                 result.nextHorizonMs());
-        horizonsUnknownBelow = result.cleanedTo() < checkpoint.cleanedTo() ? checkpoint.cleanedTo() : 0;
+        horizonsUnknownBelow = result.cleanedTo() < view.cleanedTo() ? view.cleanedTo() : 0;
         hold.compacted(result.heldBelow());
     }
 
     private void storeProgress(long cleanedTo, long horizonMs) throws IOException {
-        if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
+        if (view.equals(CompactionCheckpoint.NOTHING)) {
             // The checkpoint comes first, because a horizon without one is taken for damage.
-            files.compactionCheckpoint().write(checkpoint);
+            files.compactionCheckpoint().write(view);
         }
-        if (horizonMs != nextHorizonMs || checkpoint.cleanedTo() == 0) {
+        if (horizonMs != nextHorizonMs || view.cleanedTo() == 0) {
             files.writeTombstoneHorizon(horizonMs);
             nextHorizonMs = horizonMs;
         }
-        store(checkpoint.cleanedTo(cleanedTo));
+        store(view.cleanedTo(cleanedTo));
     }
 
     /**
@@ -167,10 +165,9 @@ final class CompactionProgressTracker {
 
     /** Replaces a lost file of the checkpoint, and stores the inherited progress once all of its batches are durable. */
     void storeIfDue(long flushedOffset) throws IOException {
-        store(checkpoint);
+        store(view);
         if (isInheritedComplete(flushedOffset)) {
-            storeProgress(
-                    Math.max(checkpoint.cleanedTo(), inheritedCleanedTo), Math.min(nextHorizonMs, inheritedHorizonMs));
+            storeProgress(Math.max(view.cleanedTo(), inheritedCleanedTo), Math.min(nextHorizonMs, inheritedHorizonMs));
             inheritedCleanedTo = 0;
         }
     }
@@ -228,15 +225,14 @@ final class CompactionProgressTracker {
         inheritedCleanedTo = Math.min(inheritedCleanedTo, endOffset);
         requestedCleanedTo = 0;
         hold.compacted(0);
-        store(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
+        store(view.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
     }
 
     private void store(CompactionCheckpoint next) throws IOException {
-        if (lacksCopy || !next.equals(checkpoint)) {
+        if (lacksCopy || !next.equals(view)) {
             // A write that fails may have replaced one of the files.
             lacksCopy = true;
             files.compactionCheckpoint().write(next);
-            checkpoint = next;
             view = next;
             lacksCopy = false;
         }
