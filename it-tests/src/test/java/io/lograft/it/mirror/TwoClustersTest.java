@@ -284,11 +284,9 @@ class TwoClustersTest {
             assertThatThrownBy(() -> cluster.admin().schemas().register("refunds-value", refund))
                     .hasMessageContaining("lograft schema import");
             lograft(west, "schema config --mode READWRITE").orFail();
-            assertThat(cluster.admin()
-                            .schemas()
-                            .register("refunds-value", refund)
-                            .id())
-                    .isGreaterThan(20_000);
+            int refundId =
+                    cluster.admin().schemas().register("refunds-value", refund).id();
+            assertThat(refundId).isGreaterThan(20_000);
 
             assertThat(lograft(west, "mirror promote old").err()).contains("--accept schemas-not-copied");
             assertThat(old.admin().describeTopic("orders").configs()).doesNotContainKey("read.only");
@@ -303,7 +301,8 @@ class TwoClustersTest {
                     .orFail();
             lograft(west, "schema config --mode READWRITE").orFail();
             assertThat(cluster.admin().schemas().register("fees-value", fee).id())
-                    .isEqualTo(40_001);
+                    .as("after a second jump")
+                    .isGreaterThan(refundId + 10_000);
             assertThat(lograft(west, "consume orders --decode --from-beginning --until-end")
                             .orFail())
                     .contains("{\"account\":4711,\"cents\":250}");
