@@ -8,6 +8,9 @@ public final class MetadataVersion {
     /** Every cluster is formed with this version, so that a voter of any build can take part. */
     public static final int FIRST = 1;
 
+    /** The lowest version at which brokers serve. A cluster below it is raised first. */
+    public static final int OLDEST_SERVED = 10;
+
     /** The highest version that this build supports. */
     public static final int LATEST = 11;
 
