@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
             "The machine or container decides the rest, and the broker logs it at its start:",
             "  heap       1/8 of the memory, at most 512 MiB a core; 512 MiB to 8 GiB, but at most half of the memory",
             "  collector  serial, or G1 from a heap of 2 GiB on",
-            "  threads    in each pool one for each core, at most one for each 64 MiB of heap (num.threads.per.pool)",
+            "  threads    in each pool one for each core, at most one for each 64 MiB of heap",
             "LOGRAFT_HEAP_OPTS, such as \"-Xmx2g -XX:+UseG1GC\", replaces heap and collector.",
             "",
             "Examples:",

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code kubernetes …}: the CLI commands that the Helm chart runs in its init containers and jobs. */
 @Command(
         name = "kubernetes",
+        hidden = true,
         description = "Steps that the Helm chart runs in its pods.",
         subcommands = {
             IssueKubernetesSecretsCommand.class,
