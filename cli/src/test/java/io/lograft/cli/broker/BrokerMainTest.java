@@ -136,7 +136,7 @@ class BrokerMainTest {
         assertThat(errors()).isEqualTo("""
             error: INVALID_CONFIG: 3 settings cannot be used: node.id, x, flush.mode
               node.id: write broker.id=4, a different number for each broker
-              x: unknown; config/broker.properties lists all keys
+              x: unknown; config/broker.properties lists the keys
               flush.mode: "never" is not allowed; allowed: commit, quorum or os
             """);
     }

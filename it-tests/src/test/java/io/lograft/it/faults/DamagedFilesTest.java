@@ -101,8 +101,8 @@ class DamagedFilesTest {
 
     @Test
     @Tag("long")
-    void withoutTheScrubDamageThatIsReadIsReportedAndRepaired() throws Exception {
-        settings.add("log.scrub.bytes.per.second=0");
+    void beforeTheScrubDamageThatIsReadIsReportedAndRepaired() throws Exception {
+        // The scrub begins ten minutes after a broker's start.
         underLoad(() -> {
             awaitCheckpoints();
             List<String> reports = flipBitsUnderTheVictim();

@@ -78,10 +78,6 @@ public final class NetworkSettingTable {
                     + " addresses of the other brokers' listeners with the same name. Without names, listeners"
                     + " match by their order.");
 
-    public static final Setting<Duration> GATHER_MAX = ROWS.broker("kafka.produce.gather.ms", millis(0, 1_000))
-            .byDefault(50)
-            .described("It has no effect, and is accepted so that older files keep working.");
-
     public static final Setting<Integer> THREADS_PER_POOL = ROWS.broker(
                     "num.threads.per.pool", intsFrom(1).adjustedTo(2, 256))
             .described("How many threads the broker has for groups, for queues and for compression, each. The network"

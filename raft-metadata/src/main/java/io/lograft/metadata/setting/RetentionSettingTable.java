@@ -79,11 +79,6 @@ public final class RetentionSettingTable {
                     + " that removed it. That happens if a topic is deleted or moved while the broker is down, or if"
                     + " the metadata is wrong.");
 
-    public static final Setting<Boolean> CLEANER_ENABLED = ROWS.broker("log.cleaner.enable", flag())
-            .byDefault(true)
-            .described("If false, this broker compacts no topic. Compacted topics and __consumer_offsets then grow"
-                    + " without limit.");
-
     public static final Setting<Double> CLEANER_RATIO = ROWS.broker("log.cleaner.min.cleanable.ratio", ratio())
             .topicKey("min.cleanable.dirty.ratio")
             .byDefault(0.5)

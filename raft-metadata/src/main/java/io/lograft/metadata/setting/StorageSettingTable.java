@@ -47,7 +47,7 @@ public final class StorageSettingTable {
     public static final Setting<Long> SCRUB_BYTES_PER_SECOND = ROWS.broker("log.scrub.bytes.per.second", longsFrom(0))
             .byDefault(4 << 20)
             .changes(AT_RUN_TIME_FROM_VERSION_8)
-            .described("How fast the scrub reads each log directory to find damage. With 0, nothing is scrubbed.");
+            .described("How fast the scrub reads each log directory to find damage. 0 means the default.");
 
     public static final Setting<Long> SCRUB_INTERVAL_MS = ROWS.broker("log.scrub.interval.ms", longsFrom(1000))
             .byDefault(604_800_000)

@@ -302,7 +302,7 @@ public final class BrokerNode implements AutoCloseable {
         member.session()
                 .addListener(
                         new SettingChangeListener<>(settings, config.network()::connections, admission::reconfigure));
-        lifecycle.onStart(() -> new HeapBudgetUpdater(config, settings, this::image).start(member.loop()));
+        lifecycle.onStart(() -> new HeapBudgetUpdater(config, this::image).start(member.loop()));
         if (IdleMemoryReleaser.isEnabled()) {
             lifecycle.onStart(() -> new IdleMemoryReleaser(
                             metrics::trafficBytes,

@@ -7,7 +7,6 @@ import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.metadata.control.BrokerSettings;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,9 +22,7 @@ record CompactionWiring(
                         settings,
                         this::limits,
                         now -> compactors.forEach(compactor -> compactor.limitTo(now.bytesPerSecondMax()))));
-        if (settings.get(RetentionSettingTable.CLEANER_ENABLED)) {
-            lifecycle.onStart(() -> compactors.forEach(Compactor::start));
-        }
+        lifecycle.onStart(() -> compactors.forEach(Compactor::start));
         lifecycle.onStop(StopStage.BEFORE_LOGS_CLOSE, () -> compactors.forEach(Compactor::close));
     }
 

@@ -4,9 +4,7 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.InternalTopic;
 import java.util.EnumSet;
 import java.util.Set;
@@ -23,13 +21,11 @@ final class HeapBudgetUpdater {
     private static final long TICK_MS = 100;
 
     private final BrokerConfig config;
-    private final boolean compacts;
     private final Supplier<ClusterImage> image;
     private boolean hasWarned;
 
-    HeapBudgetUpdater(BrokerConfig config, BrokerSettings settings, Supplier<ClusterImage> image) {
+    HeapBudgetUpdater(BrokerConfig config, Supplier<ClusterImage> image) {
         this.config = config;
-        this.compacts = settings.get(RetentionSettingTable.CLEANER_ENABLED);
         this.image = image;
     }
 
@@ -50,10 +46,7 @@ final class HeapBudgetUpdater {
     }
 
     private Set<MemoryBudgetCategory> featuresInUse(ClusterImage now) {
-        Set<MemoryBudgetCategory> features = EnumSet.noneOf(MemoryBudgetCategory.class);
-        if (compacts) {
-            features.add(MemoryBudgetCategory.COMPACTION);
-        }
+        Set<MemoryBudgetCategory> features = EnumSet.of(MemoryBudgetCategory.COMPACTION);
         if (config.remote().url().isPresent()) {
             features.add(MemoryBudgetCategory.REMOTE_UPLOADS);
             features.add(MemoryBudgetCategory.REMOTE_CACHE);

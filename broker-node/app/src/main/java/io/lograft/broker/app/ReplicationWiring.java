@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.IneffectiveSettings;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.member.BrokerIsolationMonitor;
@@ -13,10 +14,14 @@ import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.metadata.control.BrokerSettings;
+import io.lograft.metadata.setting.StorageSettingTable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the {@link BrokerReplicationStack} to the settings, metrics and monitors of a real process. */
 record ReplicationWiring(
         BrokerConfig config, BrokerSettings settings, BrokerReplicationStack member, LockedLogDirectories storages) {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationWiring.class);
 
     /** Adds everything but the start of the stack itself, which has to wait for all other features. */
     void addTo(BrokerLifecycle lifecycle, MicrometerMetrics metrics) {
@@ -24,6 +29,10 @@ record ReplicationWiring(
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
         session.addListener(new SettingChangeListener<>(
                 settings, now -> ReplicationStackSettingsFactory.maintenance(config, now), member::reconfigure));
+        session.addListener(new SettingChangeListener<>(
+                settings,
+                now -> now.get(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
+                ReplicationWiring::warnOfScrubRate));
 
         BrokerGauges gauges = new BrokerGauges(metrics, config, session);
         gauges.ofPartitions(member.registry());
@@ -41,5 +50,11 @@ record ReplicationWiring(
             session.close();
         });
         lifecycle.onStop(StopStage.SERVICES, member.peers()::close);
+    }
+
+    private static void warnOfScrubRate(long bytesPerSecond) {
+        String key = StorageSettingTable.SCRUB_BYTES_PER_SECOND.key();
+        IneffectiveSettings.warning(key, Long.toString(bytesPerSecond))
+                .ifPresent(reason -> LOG.warn("{} {}", key, reason));
     }
 }

@@ -68,10 +68,7 @@ final class ObservationFindings {
                     case RETENTION_BEHIND -> new Rule(Duration.ofMinutes(15), "is %s behind", "");
                     case COMPACTION_BEHIND -> new Rule(Duration.ofHours(1), "is %s behind", SEE_LOG);
                     case SCRUB_BEHIND ->
-                        new Rule(
-                                Duration.ofHours(1),
-                                "is %s behind",
-                                "raise log.scrub.bytes.per.second or log.scrub.interval.ms");
+                        new Rule(Duration.ofHours(1), "is %s behind", "raise log.scrub.bytes.per.second");
                     case MIRROR_BEHIND -> new Rule(Duration.ofMinutes(5), "is %s behind", "");
                     case MIRROR_STALLED ->
                         new Rule(Duration.ofMinutes(5), "makes no progress", "run \"lograft mirror describe\"");

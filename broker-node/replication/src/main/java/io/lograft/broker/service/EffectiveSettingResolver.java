@@ -7,6 +7,7 @@ import io.lograft.metadata.control.SettingLayers.Layer;
 import io.lograft.metadata.control.SettingLayers.Source;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.HiddenSettings;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
@@ -100,7 +101,16 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
                 .toList();
     }
 
-    /** Returns this broker's settings for display, with configured values as they were written. */
+    /** Returns the settings that {@code broker config} lists: all but the hidden ones that are not set. */
+    public SortedMap<String, SettingValue> listedOfBroker(ClusterImage image) {
+        SortedMap<String, SettingValue> settings = ofBroker(image);
+        settings.entrySet()
+                .removeIf(setting -> HiddenSettings.has(setting.getKey())
+                        && setting.getValue().origin().equals(DEFAULT_ORIGIN));
+        return settings;
+    }
+
+    /** Returns all settings of this broker, with configured values as they were written. */
     public SortedMap<String, SettingValue> ofBroker(ClusterImage image) {
         SortedMap<String, SettingValue> settings = new TreeMap<>(configured);
         SettingLayers layers = new SettingLayers(image, self);

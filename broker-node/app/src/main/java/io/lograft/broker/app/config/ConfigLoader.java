@@ -3,7 +3,6 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.text.LenientPropertyValueParser;
 import io.lograft.metadata.setting.GroupSettingTable;
-import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -195,12 +194,17 @@ public final class ConfigLoader {
      * @param written the name as it is written
      */
     private void put(String name, String written, String text, String origin) {
+        Optional<String> warning = IneffectiveSettings.warning(name, text);
+        warning.ifPresent(reason -> notes.add(written + " from " + origin + " " + reason));
         if (KEYS.containsKey(name)) {
             if (text.isBlank() && !KEYS.get(name).values().hasEmptyValue()) {
                 settings.remove(name);
             } else {
                 settings.put(name, new SettingValue(text, origin));
             }
+            return;
+        }
+        if (warning.isPresent()) {
             return;
         }
         Optional<KafkaSettingMappings.Row> kafka = KafkaSettingMappings.find(name, text);
@@ -215,7 +219,7 @@ public final class ConfigLoader {
         } else {
             String advice = ConfigKeySuggester.nearest(name, KEYS.keySet())
                     .map(near -> "did you mean " + near + "?")
-                    .orElse("config/broker.properties lists all keys");
+                    .orElse("config/broker.properties lists the keys");
             faults.add(new ConfigException.Fault(
                     written, "unknown key " + written + " from " + origin + "; " + advice, "unknown; " + advice));
         }
@@ -288,9 +292,6 @@ public final class ConfigLoader {
         BrokerConfig config = new BrokerConfigBuilder(new BrokerConfigValues(settings), isPlaintextMeant).build();
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");
-        }
-        if (changes.containsKey(NetworkSettingTable.GATHER_MAX.key())) {
-            notes.add(NetworkSettingTable.GATHER_MAX.key() + " has no effect");
         }
         reconcileGroupTimeouts(config.groups().settings().consumerSessionMs(), changes);
         Map<String, String> derived = DerivedSettingDefaults.of(config);

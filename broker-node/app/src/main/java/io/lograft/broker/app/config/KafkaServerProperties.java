@@ -230,7 +230,8 @@ public record KafkaServerProperties(
         private final Map<String, List<String>> byReason = new LinkedHashMap<>();
 
         private void take(String name, String value) {
-            if (BrokerConfigKeys.ALL.containsKey(name)) {
+            // The loader gives the warning.
+            if (BrokerConfigKeys.ALL.containsKey(name) || IneffectiveSettings.has(name, value)) {
                 settings.put(name, value);
                 return;
             }
@@ -284,7 +285,6 @@ public record KafkaServerProperties(
         /** A value under Lograft's own key wins over a translated one. */
         private static Map<String, String> translated(String name, String value, KafkaSettingMappings.Row row) {
             return switch (name) {
-                case "log.cleaner.threads" -> Map.of(row.key(), "false");
                 case "replica.selector.class" -> Map.of(row.key(), "rack");
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->

@@ -197,6 +197,7 @@ final class KafkaSettingMappings {
                             "kafka.metrics.*",
                             "leader.imbalance.per.broker.percentage",
                             "listener.security.protocol.map",
+                            "log.cleaner.enable",
                             "log.cleaner.io.buffer.load.factor",
                             "log.cleaner.threads",
                             "log.dir.failure.timeout.ms",
@@ -256,10 +257,6 @@ final class KafkaSettingMappings {
 
     /** The row for a setting with this value; empty where Kafka has no such setting. */
     static Optional<Row> find(String name, String value) {
-        if (name.equals("log.cleaner.threads") && value.strip().equals("0")) {
-            String key = RetentionSettingTable.CLEANER_ENABLED.key();
-            return Optional.of(replaced(key, key + "=false", name));
-        }
         if (name.equals(SELECTOR_CLASS) && value.strip().equals(RACK_SELECTOR)) {
             String key = ReplicationSettingTable.REPLICA_SELECTOR.key();
             return Optional.of(replaced(key, key + "=rack", name));

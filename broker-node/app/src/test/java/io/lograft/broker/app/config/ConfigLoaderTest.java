@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.compaction.Compactor;
@@ -13,6 +14,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -110,6 +112,31 @@ class ConfigLoaderTest {
                         note -> assertThat(note)
                                 .contains("group.consumer.session.timeout.ms=600", "is changed to 1000"),
                         note -> assertThat(note).contains("group.share.heartbeat.interval.ms=20000", "every 15000 ms"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LOGRAFT_KAFKA_PRODUCE_GATHER_MS, 5, has no effect",
+        "LOGRAFT_LOG_CLEANER_ENABLE, false, compaction cannot be turned off",
+        "LOGRAFT_LOG_CLEANER_THREADS, 0, compaction cannot be turned off",
+        "LOGRAFT_LOG_SCRUB_BYTES_PER_SECOND, 0, the scrub cannot be turned off"
+    })
+    void aDroppedSettingIsIgnoredWithAWarning(String variable, String value, String warning) throws Exception {
+        LoadedBrokerConfig reading = ConfigLoader.read(Optional.empty(), Map.of(variable, value), List.of());
+
+        assertThat(reading.notes())
+                .singleElement()
+                .asString()
+                .startsWith(variable)
+                .contains(warning);
+        assertThat(ScrubConfig.of(reading.atStart())).isEqualTo(ScrubConfig.of(BrokerSettings.DEFAULTS));
+    }
+
+    @Test
+    void aHiddenSettingIsListedOnlyIfItIsSet() throws Exception {
+        assertThat(read(file("health.stall.ms=5000")).resolver().listedOfBroker(ClusterImage.empty()))
+                .containsKeys("health.stall.ms", "log.dirs")
+                .doesNotContainKey("log.scrub.interval.ms");
     }
 
     @Test
@@ -236,7 +263,6 @@ class ConfigLoaderTest {
                 "advertised.address=host; lacks a port; HOST:PORT",
                 "metadata.voters=1@a:2,2@a:3,3@a:4,4@a:5,5@a:6,6@a:7,7@a:8,8@a:9; 8 voters; up to 7",
                 "kafka.listener.names=A,B; which are 1; kafka.listener.names",
-                "log.cleaner.threads=0; log.cleaner.threads; write log.cleaner.enable=false",
                 "metadata.voters=a:1; metadata.voters=a:1 from --set; ID@HOST:PORT",
                 "metadata.voters=1@a:2,1@b:2,2@c:2; named twice; ID@HOST:PORT",
                 "advertised.external.addresses=a:1; is not ID@HOST:PORT; for each broker",
@@ -249,7 +275,7 @@ class ConfigLoaderTest {
                 "brokr.id=1; unknown key brokr.id from --set; did you mean broker.id?",
                 "zookeeper.connect=a:2181; zookeeper.connect from --set is a setting of Kafka; write"
                         + " metadata.voters=1@HOST1:7401",
-                "no.such.key=1; unknown key no.such.key from --set; config/broker.properties lists all keys",
+                "no.such.key=1; unknown key no.such.key from --set; config/broker.properties lists the keys",
                 "log.cleanup.policy=compact,forget; compact,forget; delete, compact, several of them",
                 "log.cleaner.min.cleanable.ratio=1.5; =1.5; a number from 0 to 1",
                 "offsets.retention.minutes=0; =0; a whole number from 1",

@@ -3,7 +3,6 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.metadata.setting.RetentionSettingTable;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -329,7 +328,7 @@ class KafkaServerPropertiesTest {
         assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
         assertThat(config.operations().deletesTopics()).isFalse();
         assertThat(config.operations().isControllerOnly()).isTrue();
-        assertThat(loaded.atStart().get(RetentionSettingTable.CLEANER_ENABLED)).isFalse();
+        assertThat(loaded.notes()).anyMatch(note -> note.matches("log.cleaner.threads .* cannot be turned off.*"));
     }
 
     @ParameterizedTest

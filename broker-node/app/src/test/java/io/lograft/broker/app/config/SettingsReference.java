@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.HiddenSettings;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
@@ -12,7 +13,7 @@ final class SettingsReference {
     private static final int LINE_CHARS_MAX = 120;
 
     private static final String FILE_HEAD = """
-        # Every key that a Lograft broker reads, with its default. To change one, remove the "#" before it.
+        # The keys of a Lograft broker, with their defaults. To change one, remove the "#" before it.
         # docs/reference/settings.md has the allowed values.
         #
         # You can also set a key in the environment (LOGRAFT_BROKER_ID=1 for broker.id=1) or on the command line
@@ -25,7 +26,7 @@ final class SettingsReference {
     private static final String PAGE_HEAD = """
         # Settings
 
-        This page lists every setting of brokers, topics and groups. [Configure a broker](../book/configuration.md)
+        This page lists the settings of brokers, topics and groups. [Configure a broker](../book/configuration.md)
         shows how to set them for a broker, and [Topics and partitions](../book/topics.md#change-a-topics-settings) for a topic.
 
         - A topic's own value overrides the broker's.
@@ -75,7 +76,7 @@ final class SettingsReference {
 
     private static List<Setting<?>> settingsOf(SettingSection section) {
         return SettingTable.all().stream()
-                .filter(setting -> setting.section() == section)
+                .filter(setting -> setting.section() == section && !HiddenSettings.has(setting.key()))
                 .toList();
     }
 

@@ -197,7 +197,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                     "no topic has the name '"
                                             + TopicNameAndConfigValidator.abbreviate(request.getTopic()) + "'"));
         } else if (brokerId == state.self().value()) {
-            GrpcUnaryResponder.respond(client, message(local.settings().ofBroker(image)));
+            GrpcUnaryResponder.respond(client, message(local.settings().listedOfBroker(image)));
         } else if (brokerId < 0) {
             client.onError(PeerCalls.unknown(brokerId));
         } else if (image.broker(new BrokerId(brokerId))

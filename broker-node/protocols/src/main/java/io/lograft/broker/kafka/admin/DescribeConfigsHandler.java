@@ -17,6 +17,7 @@ import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.SettingLayers.Source;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.HiddenSettings;
 import io.lograft.metadata.setting.SettingType;
 import io.lograft.metadata.setting.StorageSettingTable;
 import java.util.ArrayList;
@@ -159,6 +160,11 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
                 layered -> DynamicSettings.missingFeature(layered.setting(), version));
     }
 
+    private static boolean isHiddenAndUnset(Layered layered) {
+        return HiddenSettings.has(layered.name())
+                && layered.layers().stream().allMatch(layer -> layer.source() == Source.DEFAULT);
+    }
+
     private void describeBroker(String name, DescribeConfigsResult result) {
         if (!name.isEmpty() && !name.equals(cluster.self().toString())) {
             refuse(result, Errors.INVALID_REQUEST, "this is broker " + cluster.self() + ", not " + name);
@@ -166,7 +172,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
         }
         for (Layered layered :
                 name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
-            if (isUnsetThrottle(layered)) {
+            if (isUnsetThrottle(layered) || isHiddenAndUnset(layered)) {
                 continue;
             }
             DescribeConfigsResourceResult config =

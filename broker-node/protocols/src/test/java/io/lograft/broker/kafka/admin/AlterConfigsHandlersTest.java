@@ -15,6 +15,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.TopicSettingConflictFinder;
+import io.lograft.metadata.setting.HiddenSettings;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -424,8 +425,10 @@ final class AlterConfigsHandlersTest {
                         .filter(Setting::isInFile)
                         .filter(setting -> !setting.equals(StorageSettingTable.MOVE_BYTES_PER_SECOND))
                         .map(Setting::key)
+                        .filter(key -> !HiddenSettings.has(key))
                         .toList())
-                .contains("node.id", "log.dirs", "listeners");
+                .contains("node.id", "log.dirs", "listeners")
+                .noneMatch(HiddenSettings::has);
         assertThat(all.values())
                 .allSatisfy(config -> assertThat(config.documentation()).endsWith("."));
         assertThat(described(BROKER, "1", "log.retention.hours")).isEqualTo("168 of 5");

@@ -7,7 +7,7 @@ import io.lograft.metadata.setting.StorageSettingTable;
 /**
  * The rate limit and interval of the scrub, which verifies each log directory in the background.
  *
- * @param bytesPerSecond 0 disables the scrub
+ * @param bytesPerSecond 0 disables the scrub, which only a simulation does
  * @param intervalMs the time from the start of one pass to the start of the next
  */
 public record ScrubConfig(long bytesPerSecond, long intervalMs) {
@@ -19,10 +19,11 @@ public record ScrubConfig(long bytesPerSecond, long intervalMs) {
     /** A small read costs a seek, too. */
     private static final int STEP_BYTES_MIN = 64 << 10;
 
+    /** A setting of 0 means the default rate. */
     public static ScrubConfig of(BrokerSettings settings) {
+        long rate = settings.get(StorageSettingTable.SCRUB_BYTES_PER_SECOND);
         return new ScrubConfig(
-                settings.get(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
-                settings.get(StorageSettingTable.SCRUB_INTERVAL_MS));
+                rate > 0 ? rate : DEFAULT_BYTES_PER_SECOND, settings.get(StorageSettingTable.SCRUB_INTERVAL_MS));
     }
 
     /** Returns the delay of the first pass, which leaves the disks to a broker that is catching up after startup. */
