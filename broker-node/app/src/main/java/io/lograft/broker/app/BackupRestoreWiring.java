@@ -1,8 +1,6 @@
 package io.lograft.broker.app;
 
 import io.grpc.BindableService;
-import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
-import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
@@ -22,7 +20,6 @@ import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
@@ -67,10 +64,6 @@ record BackupRestoreWiring(
     private ClusterBackupRuntime startBackups(BrokerMetrics metrics) {
         RemoteStorageConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);
-        LagOffsetFetcher leaders = new LagOffsetFetcher(
-                parts.state(),
-                new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets()),
-                parts.peers());
         BackupContext context = new BackupContext(
                 parts.config().brokerId(),
                 parts.session()::image,
@@ -83,10 +76,6 @@ record BackupRestoreWiring(
         Executor reader = threads.workers("backup-schemas", 1);
         SchemaBackupWriter<SchemaRegistryImage> registry = SchemaRegistryBackupAdapter.series(
                 context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
-        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
-                context,
-                offsetCollector(),
-                ids -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(ids), writers));
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
@@ -94,7 +83,6 @@ record BackupRestoreWiring(
                         new RestorePointPeerClient(parts.peers())::query,
                         registry,
                         () -> new SpillBuffer(new HealthySpillDirectories(parts.directories()))),
-                legacy,
                 backupIntervalMs());
         register(backups.points(), metrics);
         metrics.register(
@@ -102,15 +90,9 @@ record BackupRestoreWiring(
                 () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
             backups.start();
-            legacy.start(backupIntervalMs());
             registry.start();
         }
         return backups;
-    }
-
-    private OffsetBackupCollector offsetCollector() {
-        return new OffsetBackupCollector(
-                parts.coordinators()::snapshots, coordinators.queues()::snapshots, parts.session()::image);
     }
 
     private void register(RestorePointWriter points, BrokerMetrics metrics) {
@@ -131,7 +113,9 @@ record BackupRestoreWiring(
                 parts.config().brokerId(),
                 new RestorePointQueryHandler(
                         parts.session()::image,
-                        new PagedOffsetCollector(parts.coordinators(), offsetCollector()),
+                        new PagedOffsetCollector(
+                                parts.coordinators(),
+                                new OffsetBackupCollector(coordinators.queues()::snapshots, parts.session()::image)),
                         partitions.offsets(),
                         parts.registry(),
                         remote.logs()),

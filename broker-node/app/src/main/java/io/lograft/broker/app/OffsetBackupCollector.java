@@ -12,46 +12,25 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.legacy.RestoreEpochEndOffsetLookup;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Collects the offsets of groups and queues from this broker's coordinators, for a backup to remote storage.
  * Thread-safe.
  */
 public record OffsetBackupCollector(
-        Supplier<CompletableFuture<List<Snapshot<GroupOffsetsSummary>>>> groups,
-        Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
-        Supplier<ClusterImage> image)
-        implements Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> {
-    @Override
-    public CompletableFuture<List<GroupOffsetsForBackup>> get() {
-        return groups.get()
-                .thenCombine(
-                        queues.get(),
-                        (ofGroups, ofQueues) -> Stream.concat(
-                                        ofGroups.stream().map(this::ofGroups),
-                                        ofQueues.stream().map(this::ofQueues))
-                                .toList());
-    }
+        Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues, Supplier<ClusterImage> image) {
 
     GroupOffsetsForBackup ofGroups(Snapshot<GroupOffsetsSummary> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
-        Map<String, Set<TopicId>> outputs = new HashMap<>();
         Set<PendingTransaction> pending = new HashSet<>();
         for (GroupOffsetsSummary group : shard.entries()) {
             group.pending().stream()
@@ -61,12 +40,9 @@ public record OffsetBackupCollector(
             group.offsets()
                     .forEach((partition, committed) -> offsets.add(new BackedUpGroupOffset(
                             group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
-            if (!group.outputs().isEmpty()) {
-                outputs.put(group.groupId(), group.outputs());
-            }
         }
         return new GroupOffsetsForBackup(
-                BackupObjectKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
+                BackupObjectKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, pending);
     }
 
     /** A topic without uploads comes back empty, so no restore point has to wait for its offsets. */
@@ -79,18 +55,12 @@ public record OffsetBackupCollector(
     GroupOffsetsForBackup ofQueues(Snapshot<QueueStateShard.Start> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
-        Map<String, Set<TopicId>> outputs = new HashMap<>();
         for (QueueStateShard.Start start : shard.entries()) {
             offsets.add(BackedUpGroupOffset.ofQueue(
                             start.queue(), start.partition(), start.offset(), start.deadLetterEpoch())
                     .with(unfinishedOf(start, now)));
-            QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
-                    .ofGroup(now.settings(SettingsOwner.group(start.queue())))
-                    .flatMap(now::topic)
-                    .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
         }
-        return new GroupOffsetsForBackup(
-                BackupObjectKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
+        return new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets);
     }
 
     /**
@@ -105,9 +75,7 @@ public record OffsetBackupCollector(
 
     /** A queue's state is lowered only when the leader of a restored partition has loaded it. */
     private static UnfinishedQueueRecords unfinishedOf(QueueStateShard.Start start, ClusterImage now) {
-        UnfinishedQueueRecords saved = now.supports(Feature.UNFINISHED_QUEUE_RECORDS)
-                ? start.unfinished()
-                : UnfinishedQueueRecords.allFrom(start.offset());
+        UnfinishedQueueRecords saved = start.unfinished();
         return start.deadLetterEpoch().isPresent()
                 ? saved
                 : saved.upTo(keptEnd(start.partition(), start.lastEpoch(), now));

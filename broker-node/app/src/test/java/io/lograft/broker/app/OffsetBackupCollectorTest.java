@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 final class OffsetBackupCollectorTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
+    private final OffsetBackupCollector collector =
+            new OffsetBackupCollector(() -> completedFuture(List.of()), broker::image);
     private int firstEpoch;
 
     @BeforeEach
@@ -40,20 +42,14 @@ final class OffsetBackupCollectorTest {
 
     private long saved(int lastEpoch) {
         var shard = new Snapshot<>(0, 0, List.of(new QueueStateShard.Start("jobs", ORDERS, 12, lastEpoch)));
-        return saved(List.of(), List.of(shard));
+        return collector.ofQueues(shard).offsets().getFirst().offset();
     }
 
     private long savedOfGroup(int lastEpoch) {
         var offset = new CommittedOffset(12, lastEpoch, "", 0, 0, leaderEpoch());
-        var group = new GroupOffsetsSummary("billing", 0, Map.of(ORDERS, offset), Set.of(), List.of());
-        return saved(List.of(new Snapshot<>(0, 0, List.of(group))), List.of());
-    }
-
-    private long saved(List<Snapshot<GroupOffsetsSummary>> groups, List<Snapshot<QueueStateShard.Start>> queues) {
-        return new OffsetBackupCollector(() -> completedFuture(groups), () -> completedFuture(queues), broker::image)
-                .get()
-                .join()
-                .getFirst()
+        var group = new GroupOffsetsSummary("billing", 0, Map.of(ORDERS, offset), List.of());
+        return collector
+                .ofGroups(new Snapshot<>(0, 0, List.of(group)))
                 .offsets()
                 .getFirst()
                 .offset();
@@ -61,14 +57,8 @@ final class OffsetBackupCollectorTest {
 
     private Set<PendingTransaction> awaited() {
         var sent = new GroupOverview.Pending(new OffsetCommitTransactionId(7, 0, 3), 0, List.of(ORDERS));
-        var shard =
-                new Snapshot<>(0, 0, List.of(new GroupOffsetsSummary("billing", 0, Map.of(), Set.of(), List.of(sent))));
-        return new OffsetBackupCollector(
-                        () -> completedFuture(List.of(shard)), () -> completedFuture(List.of()), broker::image)
-                .get()
-                .join()
-                .getFirst()
-                .pending();
+        var shard = new Snapshot<>(0, 0, List.of(new GroupOffsetsSummary("billing", 0, Map.of(), List.of(sent))));
+        return collector.ofGroups(shard).pending();
     }
 
     @Test

@@ -107,7 +107,8 @@ public final class FuzzedMetadata {
         return CompletableFuture.completedFuture(decision.reply());
     }
 
-    private void apply(List<MetadataRecord> records) {
+    /** Applies records as they are, for a state that no command makes. */
+    public void apply(List<MetadataRecord> records) {
         long before = image.index();
         image = image.apply(before + 1, records);
         listener.changed(before, records, image);

@@ -2,7 +2,6 @@ package io.lograft.broker.coordinator;
 
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.LeaderLookupResult;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
@@ -32,10 +31,7 @@ import java.util.function.Supplier;
  * the missing replicas are added later. The topic is never created with fewer replicas than a write needs. Thread-safe.
  */
 public final class CoordinatorTopic {
-    /**
-     * The error message of a starting broker, which does not know the metadata version yet and must not report it as
-     * too old.
-     */
+    /** The error message of a starting broker. The client may try again. */
     public static final String NOT_JOINED = "this broker is starting, and has no metadata yet";
 
     private final InternalTopic topic;
@@ -85,7 +81,7 @@ public final class CoordinatorTopic {
     /** Creates the topic if it is missing, and returns the error if that fails. Never completes exceptionally. */
     public CompletableFuture<Optional<LeaderLookupResult>> createIfAbsent() {
         ClusterImage now = image.get();
-        if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
+        if (now.topic(topic.topicName()).isPresent() || now.clusterId().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         String notYet = topic.contents() + " cannot be stored yet: ";
@@ -112,10 +108,7 @@ public final class CoordinatorTopic {
         if (now.clusterId().isEmpty()) {
             return unavailable(NOT_JOINED);
         }
-        // Asking again helps in neither case, so clients get an error that they show instead of retrying.
-        if (!topic.isReservedIn(now.metadataVersion())) {
-            return new LeaderLookupResult.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
-        }
+        // Asking again does not help, so clients get an error that they show instead of retrying.
         if (found.isEmpty() && now.topic(topic.topicName()).isPresent()) {
             return new LeaderLookupResult.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
         }
@@ -137,8 +130,7 @@ public final class CoordinatorTopic {
         int wanted = Math.clamp(now.replicaBrokers().size(), 1, settings.replicationFactor());
         int live = TopicPlacement.candidates(now).size();
         // A topic with the default number of replicas grows to that number.
-        boolean grows =
-                live < wanted && live >= Math.max(2, usual.minInsyncReplicas()) && now.supports(Feature.TOPIC_GROWTH);
+        boolean grows = live < wanted && live >= Math.max(2, usual.minInsyncReplicas());
         MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
                 new TopicId(random.nextLong(), random.nextLong()),
                 topic.topicName(),

@@ -1,6 +1,5 @@
 package io.lograft.broker.group;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.DeletionGate;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -15,11 +14,6 @@ public interface GroupCoordinatorTopicView {
 
     /** Returns true if this reader's subscription patterns are allowed to match the topic. */
     default boolean isVisible(String reader, String topic) {
-        return true;
-    }
-
-    /** Returns true if the cluster's metadata version allows the feature. */
-    default boolean supports(Feature feature) {
         return true;
     }
 
@@ -75,7 +69,7 @@ public interface GroupCoordinatorTopicView {
         return restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE;
     }
 
-    /** The partition's leader epoch; -1 if it does not exist, or before metadata version 6. */
+    /** The partition's leader epoch; -1 if it does not exist. */
     default int leaderEpoch(PartitionId partition) {
         return -1;
     }

@@ -17,7 +17,6 @@ final class GroupDeletionHandler {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;
     private final PendingTransactionalOffsets pending;
-    private final GroupOutputTopics outputs;
     private final GroupExpiry expiry;
     private final GroupQueryHandler views;
 
@@ -25,13 +24,11 @@ final class GroupDeletionHandler {
             Map<String, Group> groups,
             CommittedOffsets offsets,
             PendingTransactionalOffsets pending,
-            GroupOutputTopics outputs,
             GroupExpiry expiry,
             GroupQueryHandler views) {
         this.groups = groups;
         this.offsets = offsets;
         this.pending = pending;
-        this.outputs = outputs;
         this.expiry = expiry;
         this.views = views;
     }
@@ -53,7 +50,6 @@ final class GroupDeletionHandler {
                     inTransaction(pending.of(groupId).findFirst().orElseThrow()));
         }
         context.append(expiry.removal(groupId));
-        context.append(outputs.removal(groupId::equals));
         return GroupReply.Done.INSTANCE;
     }
 

@@ -3,7 +3,6 @@ package io.lograft.broker.group;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.Join;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +16,6 @@ import java.util.Optional;
  * <p>Owned by: the group coordinator's event loop for the group's partition of that topic.
  */
 final class GroupProtocolMigration {
-    private static final String NEEDS_UPGRADE =
-            "a group with members can change its protocol only after lograft metadata upgrade";
     private static final String FORBIDDEN = "group.consumer.migration.policy does not allow both protocols in it";
 
     private final Map<String, Group> groups;
@@ -41,9 +38,6 @@ final class GroupProtocolMigration {
         if (!(request instanceof Join join) || !join.identity().memberId().isEmpty()) {
             return Optional.empty();
         }
-        if (!context.topics().supports(Feature.GROUP_MIGRATION)) {
-            return inconsistent(request, group, NEEDS_UPGRADE);
-        }
         return context.settings().migration() == GroupMigrationPolicy.DISABLED
                 ? inconsistent(request, group, FORBIDDEN)
                 : Optional.empty();
@@ -54,9 +48,6 @@ final class GroupProtocolMigration {
         String groupId = request.groupId();
         if (request.memberEpoch() != ConsumerHeartbeat.JOINING) {
             return Optional.of(formerMember(group.describe(), request.identity()));
-        }
-        if (!context.topics().supports(Feature.GROUP_MIGRATION)) {
-            return inconsistent(request, group, NEEDS_UPGRADE);
         }
         if (!context.settings().migration().allowsUpgrade()) {
             return inconsistent(request, group, FORBIDDEN);

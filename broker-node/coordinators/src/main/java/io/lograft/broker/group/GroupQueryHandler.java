@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -20,17 +19,11 @@ final class GroupQueryHandler {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;
     private final PendingTransactionalOffsets pending;
-    private final GroupOutputTopics outputs;
 
-    GroupQueryHandler(
-            Map<String, Group> groups,
-            CommittedOffsets offsets,
-            PendingTransactionalOffsets pending,
-            GroupOutputTopics outputs) {
+    GroupQueryHandler(Map<String, Group> groups, CommittedOffsets offsets, PendingTransactionalOffsets pending) {
         this.groups = groups;
         this.offsets = offsets;
         this.pending = pending;
-        this.outputs = outputs;
     }
 
     boolean exists(String groupId) {
@@ -69,15 +62,14 @@ final class GroupQueryHandler {
     }
 
     Collection<GroupOffsetsSummary> offsetSummaries(GroupCoordinatorTopicView topics) {
-        return offsetSummaries(groupId -> visibleOffsets(groupId, topics));
-    }
-
-    /**
-     * Returns the offsets to back up. They include those of a deleted topic that has lost nothing, because it may be
-     * restored before the next backup.
-     */
-    Collection<GroupOffsetsSummary> offsetSummariesForBackup(GroupCoordinatorTopicView topics) {
-        return offsetSummaries(groupId -> offsetsForBackup(groupId, topics));
+        return list().stream()
+                .filter(group -> group.kind() != GroupKind.SHARE)
+                .map(group -> new GroupOffsetsSummary(
+                        group.groupId(),
+                        group.members().size(),
+                        CommittedOffset.positions(visibleOffsets(group.groupId(), topics)),
+                        pending.describe(group.groupId())))
+                .toList();
     }
 
     /** Returns the offsets to back up from a group on, until they take {@code bytesMax}. A group is never split. */
@@ -93,13 +85,13 @@ final class GroupQueryHandler {
             sizeBytes += offsets.sizeOfCopy(groupId);
             if (overview(groupId).kind() != GroupKind.SHARE) {
                 page.add(new GroupOffsetsSummary(
-                        groupId, 0, CommittedOffset.positions(offsetsForBackup(groupId, topics)), Set.of(), List.of()));
+                        groupId, 0, CommittedOffset.positions(offsetsForBackup(groupId, topics)), List.of()));
             }
         }
         if (fromGroup.isEmpty()) {
             pending.groups()
-                    .forEach(groupId -> page.add(
-                            new GroupOffsetsSummary(groupId, 0, Map.of(), Set.of(), pending.describe(groupId))));
+                    .forEach(groupId ->
+                            page.add(new GroupOffsetsSummary(groupId, 0, Map.of(), pending.describe(groupId))));
         }
         return new GroupOffsetsPage(page, nextGroup);
     }
@@ -108,18 +100,5 @@ final class GroupQueryHandler {
         SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
         saved.keySet().removeIf(topics::isCutByRestore);
         return saved;
-    }
-
-    private Collection<GroupOffsetsSummary> offsetSummaries(
-            Function<String, SortedMap<PartitionId, CommittedOffset>> offsetsOf) {
-        return list().stream()
-                .filter(group -> group.kind() != GroupKind.SHARE)
-                .map(group -> new GroupOffsetsSummary(
-                        group.groupId(),
-                        group.members().size(),
-                        CommittedOffset.positions(offsetsOf.apply(group.groupId())),
-                        outputs.of(group.groupId()),
-                        pending.describe(group.groupId())))
-                .toList();
     }
 }

@@ -63,7 +63,7 @@ public sealed interface GroupRecord {
     /** The number of the last transaction of a producer whose marker has reached the group; empty forgets it. */
     record TransactionEnded(String groupId, long producerId, Optional<Integer> number) implements GroupRecord {}
 
-    /** The topics that were written to in the transactions that committed the group's offsets; none removes the record. */
+    /** The topics that a group's transactions wrote to, as Lograft 0.4.0 to 0.8.0 stored them; none removes the record. */
     record Outputs(String groupId, SortedSet<TopicId> topics) implements GroupRecord {
         public Outputs {
             topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));

@@ -1,7 +1,6 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -172,15 +171,9 @@ public sealed interface GroupRequest {
 
     /**
      * A transaction's marker: its pending offsets are committed or dropped. It may be repeated, and may come late.
-     *
-     * @param outputs the topics that the transaction wrote to, as far as its coordinator still knows them
      */
-    record EndTransaction(String groupId, OffsetCommitTransactionId transaction, boolean isCommit, Set<TopicId> outputs)
-            implements GroupRequest {
-        public EndTransaction(String groupId, OffsetCommitTransactionId transaction, boolean isCommit) {
-            this(groupId, transaction, isCommit, Set.of());
-        }
-    }
+    record EndTransaction(String groupId, OffsetCommitTransactionId transaction, boolean isCommit)
+            implements GroupRequest {}
 
     /** All offsets that the group has committed. Waits briefly for those that are pending in a transaction. */
     record FetchOffsets(String groupId, MemberRef member) implements GroupRequest {

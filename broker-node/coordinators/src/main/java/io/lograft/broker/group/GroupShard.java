@@ -10,18 +10,17 @@ import io.lograft.broker.group.GroupRequest.Delete;
 import io.lograft.broker.group.GroupRequest.DeleteOffsets;
 import io.lograft.broker.group.GroupRequest.Describe;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,7 +46,10 @@ public final class GroupShard {
     private final CommittedOffsets offsets = new CommittedOffsets();
     private final PendingTransactionalOffsets pending = new PendingTransactionalOffsets();
     private final GroupTransactionMarkerHandler markers = new GroupTransactionMarkerHandler(pending);
-    private final GroupOutputTopics outputs = new GroupOutputTopics();
+
+    /** The records of output topics that the log still has. The next tick removes them. */
+    private final SortedSet<String> groupsWithOutputs = new TreeSet<>();
+
     private final DelayedOffsetRequests held = new DelayedOffsetRequests(pending);
     private final GroupMemberHeapEstimator memberSizes = new GroupMemberHeapEstimator();
     private final GroupExpiry expiry;
@@ -77,8 +79,8 @@ public final class GroupShard {
                 new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending, this::sizeBytes);
         Map<String, Group> byId = Collections.unmodifiableMap(groups);
         this.migration = new GroupProtocolMigration(byId, factory);
-        this.views = new GroupQueryHandler(byId, offsets, pending, outputs);
-        this.deletions = new GroupDeletionHandler(byId, offsets, pending, outputs, expiry, views);
+        this.views = new GroupQueryHandler(byId, offsets, pending);
+        this.deletions = new GroupDeletionHandler(byId, offsets, pending, expiry, views);
     }
 
     /** Applies a record that was loaded from the partition. */
@@ -103,7 +105,13 @@ public final class GroupShard {
                         removed.groupId(), (id, group) -> group.kind() == removed.kind() ? null : group);
             case Offset offset -> offsets.replay(offset, decidedMs);
             case GroupRecord.PendingOffset offset -> pending.replay(offset, decidedMs);
-            case GroupRecord.Outputs written -> outputs.replay(written);
+            case GroupRecord.Outputs written -> {
+                if (written.topics().isEmpty()) {
+                    groupsWithOutputs.remove(written.groupId());
+                } else {
+                    groupsWithOutputs.add(written.groupId());
+                }
+            }
             case GroupRecord.TransactionEnded marker -> markers.replay(marker, decidedMs);
         }
     }
@@ -224,10 +232,8 @@ public final class GroupShard {
                         OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), offsets, pending, context));
             case GroupRequest.CommitInTransaction commit ->
                 context.reply(
-                        requestId,
-                        ifUpgraded(() ->
-                                OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), markers, context)));
-            case GroupRequest.EndTransaction marker -> context.reply(requestId, ifUpgraded(() -> end(marker, context)));
+                        requestId, OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), markers, context));
+            case GroupRequest.EndTransaction marker -> context.reply(requestId, end(marker, context));
             case FetchOffsets fetch ->
                 context.reply(
                         requestId,
@@ -306,8 +312,6 @@ public final class GroupShard {
         String groupId = request.groupId();
         if (isShareGroup(groupId)) {
             groups.get(groupId).handle(requestId, request, context);
-        } else if (!topics.supports(Feature.QUEUES)) {
-            context.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
         } else if (views.exists(groupId)) {
             context.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
         } else {
@@ -320,24 +324,8 @@ public final class GroupShard {
         }
     }
 
-    /**
-     * An older broker would ignore the records of transactions. A transaction exists only after the upgrade, so this
-     * broker's metadata is behind, and the sender may try again.
-     */
-    private GroupReply ifUpgraded(Supplier<GroupReply> decision) {
-        return topics.supports(Feature.TRANSACTIONS)
-                ? decision.get()
-                : new GroupReply.Refused(
-                        ErrorCode.COORDINATOR_NOT_AVAILABLE, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
-    }
-
-    /** The outputs come first, so that no offset is ever stored without them. */
     private GroupReply end(GroupRequest.EndTransaction marker, CallContext context) {
-        List<GroupRecord> records = markers.end(marker);
-        if (!records.isEmpty()) {
-            context.append(outputs.addition(marker, topics));
-        }
-        context.append(records.stream()
+        context.append(markers.end(marker).stream()
                 .map(record -> record instanceof Offset offset ? CommittedOffsets.lowered(offset, topics) : record)
                 .toList());
         return GroupReply.Done.INSTANCE;
@@ -461,7 +449,9 @@ public final class GroupShard {
         }
         pausedUntilMs = now.nowMs() + groups.size() / GROUPS_PER_PAUSE_MS;
         expiry.tick(now, context);
-        context.append(outputs.removal(groupId -> !offsets.hasAny(groupId) && !pending.hasAny(groupId)));
+        context.append(groupsWithOutputs.stream()
+                .<GroupRecord>map(groupId -> new GroupRecord.Outputs(groupId, new TreeSet<>()))
+                .toList());
         List<GroupEffect.Resolve> queries = markers.tick(context);
         effects.addAll(queries);
         releaseHeld(context);
@@ -477,11 +467,6 @@ public final class GroupShard {
         return views.offsetSummaries(topics).stream()
                 .filter(group -> !expiry.isAbandoned(group.groupId(), wallMs))
                 .toList();
-    }
-
-    /** Returns the groups' offsets for a backup, including those of deleted topics that can be restored in full. */
-    public Collection<GroupOffsetsSummary> offsetSummariesForBackup() {
-        return views.offsetSummariesForBackup(topics);
     }
 
     /** Returns a page of the offsets for a backup. It ends with the group with which it reaches {@code bytesMax}. */

@@ -4,7 +4,6 @@ import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.broker.group.GroupRequest.CommitInTransaction;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.CommitRules;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.nio.charset.StandardCharsets;
@@ -46,8 +45,8 @@ final class OffsetCommitHandler {
         GroupReply reply = eachOffset(request, isOutsider ? null : group, context, UnaryOperator.identity(), offset -> {
             if (offset.leaderEpoch() != CommittedOffset.MIRRORED_UNLESS_OWN
                     || !hasOwnOffset(request.groupId(), offset.partition(), offsets, pending)) {
-                records.add(
-                        new Offset(request.groupId(), offset.partition(), stored(offset, request.rules(), context)));
+                records.add(new Offset(
+                        request.groupId(), offset.partition(), Optional.of(stored(offset, request.rules(), context))));
                 partitions.add(offset.partition());
             }
         });
@@ -98,8 +97,8 @@ final class OffsetCommitHandler {
                         request.groupId(),
                         transaction.producerId(),
                         offset.partition(),
-                        stored(offset, request.rules(), context)
-                                .map(committed -> new GroupRecord.PendingCommit(transaction, committed)))));
+                        Optional.of(new GroupRecord.PendingCommit(
+                                transaction, stored(offset, request.rules(), context))))));
         context.append(records);
         return reply;
     }
@@ -154,25 +153,16 @@ final class OffsetCommitHandler {
                         && (group == null || group.isEmpty()));
     }
 
-    /**
-     * Older brokers would take a negative offset for a position. Until all are upgraded it removes the offset instead,
-     * which Kafka's clients read back as -1.
-     */
-    private static Optional<CommittedOffset> stored(
-            GroupRequest.OffsetCommit offset, CommitRules rules, GroupContext context) {
-        boolean isUpgraded = context.topics().supports(Feature.EXTENDED_OFFSET_COMMITS);
-        if (offset.offset() < 0 && !isUpgraded) {
-            return Optional.empty();
-        }
-        return Optional.of(new CommittedOffset(
+    private static CommittedOffset stored(GroupRequest.OffsetCommit offset, CommitRules rules, GroupContext context) {
+        return new CommittedOffset(
                 offset.offset(),
                 offset.leaderEpoch() == CommittedOffset.MIRRORED_UNLESS_OWN
                         ? CommittedOffset.MIRRORED
                         : offset.leaderEpoch(),
                 offset.metadata(),
                 context.wallMs(),
-                isUpgraded ? rules.retentionMs() : 0,
-                context.topics().leaderEpoch(offset.partition())));
+                rules.retentionMs(),
+                context.topics().leaderEpoch(offset.partition()));
     }
 
     private static Optional<GroupReply.Refused> checked(

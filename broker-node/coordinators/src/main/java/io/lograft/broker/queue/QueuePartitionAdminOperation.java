@@ -12,7 +12,7 @@ public sealed interface QueuePartitionAdminOperation {
 
     record Describe() implements QueuePartitionAdminOperation {}
 
-    /** Also lists the oldest unfinished records, for a mirror. A leader of an older version lists none. */
+    /** Also lists the oldest unfinished records, for a mirror. */
     record ListUnfinished() implements QueuePartitionAdminOperation {}
 
     /** Lists the records that hold others up, or the one that holds up this key. */

@@ -7,7 +7,7 @@ import io.lograft.model.Isolation;
  * and isolation level. Rereading an offset range must use the same settings as its first scan.
  *
  * @param readsAnyTime true if a record's delivery time header may have any supported format; false if it must be whole
- *     milliseconds, as in Lograft 0.3.0
+ *     milliseconds, as in the stored state of a range that Lograft 0.3.0 has scanned
  */
 public record QueueScanSettings(boolean isOrdered, boolean hasDelays, Isolation isolation, boolean readsAnyTime) {
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * then not commit in its other topics.
  *
  * <p>The exception is a topic that was sealed on deletion, meaning that its replicas were kept until the last records
- * were uploaded. Sealing needs metadata version 7.
+ * were uploaded.
  */
 public interface TopicIncarnationLookup {
     /**

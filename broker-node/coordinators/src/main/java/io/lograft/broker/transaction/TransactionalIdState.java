@@ -5,8 +5,6 @@ import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -14,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -106,25 +103,9 @@ final class TransactionalIdState {
                 pendingMarkers = new PendingTransactionMarkers();
             }
             if (pendingMarkers.add(participant, ended.decision())) {
-                effects.add(marker(participant, ended.decision(), List.of(ended)));
+                effects.add(new TransactionEffect.WriteMarker(participant, ended.decision()));
             }
         }
-    }
-
-    private static TransactionEffect marker(
-            TransactionParticipant participant, TransactionDecision decision, List<TransactionalIdImage.Ended> known) {
-        Set<TopicId> outputs = new TreeSet<>();
-        for (TransactionalIdImage.Ended ended : known) {
-            if (participant instanceof TransactionParticipant.Group
-                    && ended.decision().equals(decision)) {
-                for (TransactionParticipant other : ended.pendingMarkers()) {
-                    if (other instanceof TransactionParticipant.Partition(PartitionId id)) {
-                        outputs.add(id.topic());
-                    }
-                }
-            }
-        }
-        return new TransactionEffect.WriteMarker(participant, decision, outputs);
     }
 
     void markerWritten(
@@ -138,7 +119,7 @@ final class TransactionalIdState {
         progressWriteDueMs = Math.min(progressWriteDueMs, nowMs + PROGRESS_WRITE_DELAY_MS);
         Optional<TransactionDecision> next = pendingMarkers.next(participant);
         if (next.isPresent()) {
-            effects.add(marker(participant, next.get(), stored.ended()));
+            effects.add(new TransactionEffect.WriteMarker(participant, next.get()));
             return;
         }
         if (pendingMarkers.participants().isEmpty()) {

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.transport.LeaderLookupResult;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -28,14 +29,6 @@ final class CoordinatorTopicTest {
             metadata::image,
             metadata::submit,
             new CoordinatorTopic.Settings(4, 3, 1 << 20, ConfiguredTopicDefaults.STANDARD));
-
-    @Test
-    void beforeTheUpgradeItIsNotCreated() {
-        metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
-
-        assertThat(refusal().message()).contains("lograft metadata upgrade");
-        assertThat(metadata.image().topic(NAME)).isEmpty();
-    }
 
     @Test
     void aBrokerWithoutMetadataAsksClientsToTryAgain() {
@@ -66,9 +59,9 @@ final class CoordinatorTopicTest {
 
     @Test
     void aUsersTopicOfThatNameStaysOrdinaryAndBlocksTransactionsUntilItIsDeleted() {
-        metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
-        assertThat(createAsUser(1).isOk()).isTrue();
-        upgrade();
+
+        metadata.apply(List.of(
+                new MetadataRecord.TopicRecord(new TopicId(1, 1), NAME, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
 
         assertThat(CoordinatorTopic.in(metadata.image(), InternalTopic.TRANSACTIONS))
                 .isEmpty();
@@ -82,12 +75,6 @@ final class CoordinatorTopicTest {
 
     private LeaderLookupResult.Missing refusal() {
         return (LeaderLookupResult.Missing) topic.find("payments").join();
-    }
-
-    private void upgrade() {
-        assertThat(submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
-                        .isOk())
-                .isTrue();
     }
 
     private MetadataCommandReply createAsUser(long id) {

@@ -38,6 +38,10 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
     @Test
     void expiredMembersOffsetsAndGroupsLeaveNothing() {
         run(effects -> shard.loaded(clocks(), effects));
+        // The list of expired groups grows up to its limit.
+        for (int i = 0; i < ExpiredGroups.COUNT_MAX; i++) {
+            send(commit("early-" + i));
+        }
 
         Growth.assertNone(
                 10,
@@ -72,7 +76,7 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
             send(commit(group));
             var transaction = new OffsetCommitTransactionId(step, 0, group.length());
             send(new GroupRequest.CommitInTransaction(commit(group), transaction));
-            send(new GroupRequest.EndTransaction(group, transaction, true, Set.of(topic.id())));
+            send(new GroupRequest.EndTransaction(group, transaction, true));
             send(new GroupRequest.ConsumerHeartbeat(
                     group, member, 0, TIMEOUTS, new GroupMemberSubscription("", List.of("orders"), ""), Set.of(), 0));
         }

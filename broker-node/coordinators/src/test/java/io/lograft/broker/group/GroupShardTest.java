@@ -16,7 +16,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.classic.ClassicGroup;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -36,19 +35,10 @@ class GroupShardTest {
             new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
-    private record Catalog(Set<TopicId> topics, boolean isUpgraded, Set<TopicId> restorable)
-            implements GroupCoordinatorTopicView {
-        @Override
-        public boolean supports(Feature feature) {
-            return isUpgraded;
-        }
+    private record Catalog(Set<TopicId> topics, Set<TopicId> restorable) implements GroupCoordinatorTopicView {
 
         Catalog(Set<TopicId> topics) {
-            this(topics, true);
-        }
-
-        Catalog(Set<TopicId> topics, boolean isUpgraded) {
-            this(topics, isUpgraded, Set.of());
+            this(topics, Set.of());
         }
 
         @Override
@@ -293,17 +283,6 @@ class GroupShardTest {
     }
 
     @Test
-    void beforeTheMetadataUpgradeNothingIsWrittenThatOlderBrokersWouldMisread() {
-        catalog = new Catalog(catalog.topics(), false);
-        load();
-        commitFromOutside("g", orders(0, 7));
-        commitAsKafkaClient(MemberRef.OUTSIDER, 5_000, orders(0, -2), orders(1, 8));
-
-        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
-                .containsExactly(new CommittedOffset(8, 5, "text", 1_001_000));
-    }
-
-    @Test
     void aKafkaClientThatNeverJoinedCommitsWhateverIdsItHas() {
         for (MemberRef member : List.of(new MemberRef("made-up", "", -1), new MemberRef("", "host-1", -1))) {
             assertThat(commitAsKafkaClient(member, -1, orders(0, 7))).isInstanceOf(GroupReply.Committed.class);
@@ -347,7 +326,7 @@ class GroupShardTest {
         PartitionId returned = new PartitionId(RETURNS, 2);
         commitFromOutside("g", new OffsetCommit(returned, 8, 5, ""));
         heartbeat("g", "m", ConsumerHeartbeat.JOINING);
-        shard.topicsChanged(new Catalog(Set.of(ORDERS), true, Set.of(RETURNS)), clocks(), effects);
+        shard.topicsChanged(new Catalog(Set.of(ORDERS), Set.of(RETURNS)), clocks(), effects);
 
         passAndTick(RETENTION_MS + 600_000);
         shard.topicsChanged(catalog, clocks(), effects);

@@ -11,7 +11,6 @@ import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -44,7 +43,7 @@ import org.apache.kafka.common.TopicPartition;
  * NAME commit partition=P [epoch=E]
  * wait MS | describe
  * topic ID INCARNATION [unseen=yes]                            the name passes to this topic; id 0 deletes it
- * failover [policy=P] [parity=no]                              the next coordinator reads a compacted log
+ * failover [policy=P]                                          the next coordinator reads a compacted log
  * </pre>
  */
 final class MigrationPlayer implements GoldenScripts.Player {
@@ -61,11 +60,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
 
     private record Asked(String name, String verb) {}
 
-    private record OneTopic(boolean isUpgraded, Topic topic) implements GroupCoordinatorTopicView {
-        @Override
-        public boolean supports(Feature feature) {
-            return isUpgraded;
-        }
+    private record OneTopic(Topic topic) implements GroupCoordinatorTopicView {
 
         @Override
         public List<String> names() {
@@ -123,7 +118,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
                 topic = new GroupCoordinatorTopicView.Topic(
                         new TopicId(1, Long.parseLong(words[1])), TOPIC, 4, Integer.parseInt(words[2]));
                 if (!options.containsKey("unseen")) {
-                    shard.topicsChanged(new OneTopic(true, topic), clocks(), effects);
+                    shard.topicsChanged(new OneTopic(topic), clocks(), effects);
                 }
             }
             case "describe" -> shard.list().forEach(this::describe);
@@ -154,7 +149,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
                 new GroupCoordinatorSettings(
                         1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
                 (id, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(id) : new ConsumerGroup(id),
-                new OneTopic(!options.containsKey("parity"), topic),
+                new OneTopic(topic),
                 name -> name);
         compactedLog.values().forEach(shard::replay);
         shard.loaded(clocks(), effects);

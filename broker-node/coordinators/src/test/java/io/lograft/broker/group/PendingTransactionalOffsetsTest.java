@@ -9,7 +9,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -35,11 +34,7 @@ final class PendingTransactionalOffsetsTest {
     private static final long RETENTION_MS = 3_600_000;
     private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(30_000, 30_000);
 
-    private record Orders(boolean isPresent, boolean isUpgraded) implements GroupCoordinatorTopicView {
-        @Override
-        public boolean supports(Feature feature) {
-            return isUpgraded;
-        }
+    private record Orders(boolean isPresent) implements GroupCoordinatorTopicView {
 
         @Override
         public List<String> names() {
@@ -65,7 +60,7 @@ final class PendingTransactionalOffsetsTest {
     private final List<GroupRecord> log = new ArrayList<>();
     private final Map<Long, GroupReply> replies = new HashMap<>();
     private final List<OffsetCommitTransactionId> questions = new ArrayList<>();
-    private Orders topics = new Orders(true, true);
+    private final Orders topics = new Orders(true);
     private GroupShard shard;
     private long nowMs = 1_000;
     private long lastRequest;
@@ -268,7 +263,7 @@ final class PendingTransactionalOffsetsTest {
     void aDeletedTopicTakesItsPendingOffsets() {
         commitIn(ONE, FIRST, 10);
 
-        run((now, effects) -> shard.topicsChanged(new Orders(false, true), now, effects));
+        run((now, effects) -> shard.topicsChanged(new Orders(false), now, effects));
         end(ONE, true);
 
         assertThat(shard.list()).isEmpty();
@@ -326,16 +321,6 @@ final class PendingTransactionalOffsetsTest {
         assertThat(ahead.reason()).isEmpty();
         assertThat(behind.reason()).isEmpty();
         assertThat(pending()).isEmpty();
-    }
-
-    @Test
-    void beforeTheUpgradeNothingOfATransactionIsWritten() {
-        topics = new Orders(true, false);
-        load();
-
-        assertThat(((Refused) commitIn(ONE, FIRST, 10)).message()).contains("lograft metadata upgrade");
-        assertThat(ask(new GroupRequest.EndTransaction("g", ONE, true))).isInstanceOf(Refused.class);
-        assertThat(log).isEmpty();
     }
 
     /** A new coordinator reads the compacted log. */

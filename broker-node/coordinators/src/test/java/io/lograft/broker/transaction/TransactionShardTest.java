@@ -27,7 +27,6 @@ import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionEffect.WriteMarker;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicId;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
@@ -57,9 +56,7 @@ final class TransactionShardTest {
             TransactionDecision decision = new TransactionDecision(producer, next.epoch(), 1, COMMIT);
             assertThat(next).isEqualTo(producer.next());
             assertThat(scene.effects.getFirst()).isInstanceOf(TransactionEffect.Append.class);
-            assertThat(scene.markers)
-                    .containsExactly(
-                            new WriteMarker(A, decision), new WriteMarker(GROUP, decision, Set.of(new TopicId(1, 1))));
+            assertThat(scene.markers).containsExactly(new WriteMarker(A, decision), new WriteMarker(GROUP, decision));
         }
 
         @Test
@@ -91,9 +88,7 @@ final class TransactionShardTest {
                 scene.pass(TransactionalIdState.PROGRESS_WRITE_DELAY_MS);
 
                 scene.failOver();
-                assertThat(scene.writeMarkers())
-                        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("outputs")
-                        .isEqualTo(all.subList(written, 3));
+                assertThat(scene.writeMarkers()).isEqualTo(all.subList(written, 3));
             }
         }
 

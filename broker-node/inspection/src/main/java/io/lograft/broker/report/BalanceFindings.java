@@ -3,7 +3,6 @@ package io.lograft.broker.report;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
@@ -25,10 +24,10 @@ public final class BalanceFindings {
 
     /**
      * Fetches the controller's balance status for one topic, or for all if the name is empty. Returns empty if the
-     * cluster does not support healing yet or does not respond, so that other findings are still shown.
+     * cluster has no controller or does not respond, so that other findings are still shown.
      */
     public static Optional<BalanceDescription> fetchStatus(Admin admin, ClusterDescription cluster, String topic) {
-        return !Feature.HEALING.isSupportedAt(cluster.metadataVersion()) || cluster.controllerId() < 0
+        return cluster.controllerId() < 0
                 ? Optional.empty()
                 : ClusterFindingsCollector.tryQuery(() -> admin.balance().status(topic));
     }

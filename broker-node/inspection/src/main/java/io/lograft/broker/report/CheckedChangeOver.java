@@ -23,7 +23,7 @@ public record CheckedChangeOver(MirrorAdmin.Ending ending, List<MirrorFinding> f
         return new CheckedChangeOver(mirrors.failOver(name, topics, timeout), findings);
     }
 
-    /** Returns the findings, or one that says why there are none, as with brokers before 0.8.0. */
+    /** Returns the findings, or one that says why there are none. */
     public static List<MirrorFinding> findingsOf(Supplier<List<MirrorFinding>> check) {
         try {
             return check.get();

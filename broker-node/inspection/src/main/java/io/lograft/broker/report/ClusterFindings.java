@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * The one list of what is wrong with a cluster. {@link #of} derives it from a snapshot. {@code cluster health}, the {@code
  * explain} commands, {@code topic describe}, the console, the events and the gauge of findings only filter it. Pure.
  *
- * <p>Findings are judged where they are shown. So {@code topic describe} judges the very rows that it prints, and a new
- * command still works with older brokers.
+ * <p>Findings are judged where they are shown. So {@code topic describe} judges the very rows that it prints.
  */
 public final class ClusterFindings {
     /** The problems that may affect every partition that their broker leads. */

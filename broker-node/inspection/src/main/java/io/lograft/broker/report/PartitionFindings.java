@@ -5,7 +5,6 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
 import io.lograft.client.TopicDescription.Reassignment;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
@@ -121,15 +120,13 @@ final class PartitionFindings {
                         + lastResort);
     }
 
-    /** A broker of version 0.7.0 or earlier does not say whether the reports suffice. */
+    /** Without a reason from the controller, it is not known whether the reports suffice. */
     private String endOfWait() {
         String limit = ", but only for " + ReplicationSettingTable.ELECTION_WAIT.key();
         if (partition.waitReason().isPresent()) {
             return waitsFor(PartitionWaitReason.WAITING_FOR_SPARE_REPORT) ? limit : "";
         }
-        return Feature.COMPARED_LOGS.isSupportedAt(cluster.metadataVersion())
-                ? limit + " if the reports so far suffice"
-                : "";
+        return limit + " if the reports so far suffice";
     }
 
     private boolean waitsFor(PartitionWaitReason reason) {

@@ -1,7 +1,6 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,7 @@ public final class UnavailableBrokerAdvice {
         List<String> steps = new ArrayList<>();
         steps.add("Start it again on " + broker.host() + ", or read its log if it is running. It catches up by itself."
                 + " Go on only if it is gone for good.");
-        if (Feature.HEALING.isSupportedAt(cluster.metadataVersion())
-                && (broker.replicaCount() > 0 || broker.isVoter())) {
+        if (broker.replicaCount() > 0 || broker.isVoter()) {
             steps.add("One command does all of the following, with another broker in its place: lograft broker replace "
                     + broker.id() + " --with ID");
         }

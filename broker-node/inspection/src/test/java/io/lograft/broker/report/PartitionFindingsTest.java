@@ -6,7 +6,6 @@ import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.PartitionWaitReason;
 import io.lograft.model.TopicId;
@@ -24,7 +23,6 @@ class PartitionFindingsTest {
     private int fullDisks;
     private int offlineDisks;
     private boolean isThirdFenced;
-    private int metadataVersion = MetadataVersion.LATEST;
 
     private static Partition partition(int leader, List<Integer> isr) {
         return partition(leader, isr, Optional.empty(), -1);
@@ -51,7 +49,7 @@ class PartitionFindingsTest {
                 "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "" + minimum), false);
         List<ClusterDescription.Broker> brokers = List.of(broker(1, 0), broker(2, 0), broker(3, fullDisks));
         ClusterDescription cluster =
-                new ClusterDescription("c", 1, 1, brokers, metadataVersion, 9, List.of(1), 1, 1, 0, 0);
+                new ClusterDescription("c", 1, 1, brokers, MetadataVersion.LATEST, 9, List.of(1), 1, 1, 0, 0);
         List<BrokerFencing> fencing = List.of(fencing(1, false), fencing(2, false), fencing(3, isThirdFenced));
         return PartitionFindings.of(topic, partition, cluster, fencing).stream()
                 .map(finding -> finding.explained(Snapshots.NOW))
@@ -115,9 +113,6 @@ class PartitionFindingsTest {
                                 + " is impossible, accept a possible loss: lograft topic elect-leader orders:2 --unclean");
         assertThat(explained(offline(List.of(), List.of(3))).getFirst()).contains("it waits for broker 3,");
         assertThat(explained(offline(List.of(), List.of(1))).getFirst()).doesNotContain("start broker");
-
-        metadataVersion = Feature.COMPARED_LOGS.version() - 1;
-        assertThat(explained(offline(List.of(3), List.of(1))).getFirst()).contains("or report its log -> start");
     }
 
     @Test

@@ -77,8 +77,8 @@ public interface ChangeOverActions {
     /** Tells the operator what the change-over waits for now. */
     void showWait(String reason);
 
-    /** Submits the changes, and throws if one is refused. */
-    void submit(List<MirrorChange> changes);
+    /** Submits the change, and throws if it is refused. */
+    void submit(MirrorChange change);
 
     /** Creates the source's new topics and partitions here. */
     SyncedTopics syncTopics();

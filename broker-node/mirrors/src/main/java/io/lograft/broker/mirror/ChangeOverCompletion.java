@@ -1,6 +1,5 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.OffsetGaps;
@@ -29,16 +28,12 @@ record ChangeOverCompletion(
         return byTopic(MirrorPartitionReport::endOffset);
     }
 
-    boolean jumps() {
-        return request.isFailover() && image.supports(Feature.OFFSET_JUMPS);
-    }
-
     /** The topics whose jump would be the same are left out, which keeps the command small. */
     SortedMap<TopicId, List<Long>> farSourceEnds() {
         SortedMap<TopicId, List<Long>> ends = byTopic(MirrorPartitionReport::sourceEndOffset);
         ends.keySet()
                 .retainAll(copies.stream()
-                        .filter(copy -> jumps()
+                        .filter(copy -> request.isFailover()
                                 && copy.sourceEndOffset() / OffsetGaps.STEP > copy.endOffset() / OffsetGaps.STEP)
                         .map(copy -> topics.get(copy.partition().topic()))
                         .toList());
@@ -65,10 +60,7 @@ record ChangeOverCompletion(
                     "the source was not asked for its last records. What it accepted after the end offsets is missing here, and a"
                             + " transaction may be here only in part");
             notes.add(
-                    jumps()
-                            ? "new records get offsets far above the end offsets, so these partitions reuse no offset of the source"
-                            : "below metadata version " + Feature.OFFSET_JUMPS.version()
-                                    + ", the offsets and schema ids of the missing records are used again");
+                    "new records get offsets far above the end offsets, so these partitions reuse no offset of the source");
         }
         // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
         List<String> left = image.mirrors().progress(request.mirror()).frozen().stream()

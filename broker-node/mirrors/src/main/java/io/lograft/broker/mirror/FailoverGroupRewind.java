@@ -1,7 +1,6 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -28,7 +27,7 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
     /** Returns what a failover of these topics would do if no group had members. */
     public static Result plan(ClusterImage image, String mirror, Set<String> topics, MirrorLocalOffsets groups) {
         return result(
-                rewinds(image, mirror, topics, groups),
+                groups.rewinds(image, mirror, topics),
                 groups.movedGroupsAtRisk(image, mirror, topics),
                 "would start",
                 List.of());
@@ -46,7 +45,7 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
         long endMs = actions.nowMs() + RETRY_MS;
         SortedMap<String, SortedMap<TopicPartition, Long>> done = new TreeMap<>();
         List<String> refusals = new ArrayList<>();
-        rewinds(image, request.mirror(), topics, groups).forEach((group, offsets) -> {
+        groups.rewinds(image, request.mirror(), topics).forEach((group, offsets) -> {
             try {
                 if (!offsets.isEmpty()) {
                     commit(group, offsets, endMs);
@@ -59,12 +58,6 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
         });
         Set<String> checked = madeWritable.isEmpty() ? topics : madeWritable;
         return result(done, groups.movedGroupsAtRisk(image, request.mirror(), checked), "start", refusals);
-    }
-
-    /** Older coordinators cannot spare the offsets that were committed here. */
-    private static Map<String, SortedMap<TopicPartition, Long>> rewinds(
-            ClusterImage image, String mirror, Set<String> topics, MirrorLocalOffsets groups) {
-        return image.supports(Feature.MIRROR_OWNERSHIP) ? groups.rewinds(image, mirror, topics) : Map.of();
     }
 
     private void commit(String group, SortedMap<TopicPartition, Long> offsets, long endMs) {

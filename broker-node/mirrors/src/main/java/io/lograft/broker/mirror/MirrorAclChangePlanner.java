@@ -11,6 +11,7 @@ import io.lograft.access.StoredPassword;
 import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MirrorChange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,7 @@ public final class MirrorAclChangePlanner {
     }
 
     /**
-     * The part of {@link #changes} that takes a right away, as far as this metadata version enforces it. It is copied while
+     * The part of {@link #changes} that takes a right away, as far as it has an effect here. It is copied while
      * the rest is refused. Each command stands alone, and none that only removes can be refused for its entries.
      */
     public static List<MirrorChange.CopyAccess> restrictions(
@@ -94,14 +95,11 @@ public final class MirrorAclChangePlanner {
             FollowedAccess followed,
             List<AccessEntry> source,
             Collection<AccessEntry> here,
-            PromotedTopicAcls promoted,
-            int metadataVersion) {
-        Predicate<Step> restricts = restricting(here, source, metadataVersion);
+            PromotedTopicAcls promoted) {
+        Predicate<Step> restricts = restricting(here, source);
         return steps(followed.seen(), source, here, promoted).stream()
                 .filter(step -> step.entry().isPresent() && restricts.test(step))
-                .filter(step -> !step.isPut()
-                        || AccessEntryValidator.refusal(step.entry().get(), metadataVersion)
-                                .isEmpty())
+                .filter(step -> !step.isPut() || isAllowed(step.entry().get()))
                 .collect(Collectors.groupingBy(Step::stage, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
@@ -109,9 +107,13 @@ public final class MirrorAclChangePlanner {
                 .toList();
     }
 
+    private static boolean isAllowed(AccessEntry entry) {
+        return AccessEntryValidator.refusal(entry, MetadataVersion.OLDEST_SERVED)
+                .isEmpty();
+    }
+
     /** A role may have denials as well as grants, so joining it can take a right away, and so can leaving it. */
-    private static Predicate<Step> restricting(
-            Collection<AccessEntry> here, List<AccessEntry> source, int metadataVersion) {
+    private static Predicate<Step> restricting(Collection<AccessEntry> here, List<AccessEntry> source) {
         Map<Boolean, Set<String>> principalsByDenial = Stream.concat(here.stream(), source.stream())
                 .filter(AccessRule.class::isInstance)
                 .map(AccessRule.class::cast)
@@ -119,9 +121,7 @@ public final class MirrorAclChangePlanner {
                         AccessRule::isDeny, Collectors.mapping(AccessRule::principal, Collectors.toSet())));
         // A role with a denial that has no effect here would give its new member only the grants.
         Set<String> withIneffectiveDenial = source.stream()
-                .filter(entry -> entry instanceof AccessRule rule
-                        && rule.isDeny()
-                        && AccessEntryValidator.refusal(rule, metadataVersion).isPresent())
+                .filter(entry -> entry instanceof AccessRule rule && rule.isDeny() && !isAllowed(rule))
                 .map(entry -> ((AccessRule) entry).principal())
                 .collect(Collectors.toSet());
         Set<String> keysHere = here.stream().map(AccessEntry::key).collect(Collectors.toSet());

@@ -88,7 +88,7 @@ public final class MirrorChangeOver {
         this.mirror = image.mirrors()
                 .named(request.mirror())
                 .orElseThrow(() -> MirrorFailures.of(MirrorCommandHandler.unknown(request.mirror())));
-        this.log = ChangeOverMetadataBuilder.of(image, mirror.name(), id, self.value());
+        this.log = new ChangeOverMetadataBuilder(mirror.name(), id, self.value());
         this.topics = chosen(image);
         boolean isRunning = mirror.state() == Mirror.State.RUNNING;
         if (!request.isFailover() && !isRunning && !topics.isEmpty()) {
@@ -207,7 +207,7 @@ public final class MirrorChangeOver {
 
     /** Stores the step in the metadata. The first one takes the place of any other attempt, and may lose a race for it. */
     private void store(Step step) {
-        boolean mayLoseRace = !hasBegun && log.isStored();
+        boolean mayLoseRace = !hasBegun;
         retries.run(
                 () -> actions.submit(log.step(
                         step,
@@ -367,7 +367,7 @@ public final class MirrorChangeOver {
 
     /** Makes sure that this cluster gives no schema id that the lost source may have given. */
     private void keepSchemaIdsOfSource() {
-        if (completion().jumps() && !mirror.source().registryUrl().isEmpty()) {
+        if (!mirror.source().registryUrl().isEmpty()) {
             skipSchemaIds();
         } else if (actions.lastProblems()
                 .map(problems -> problems.stream().anyMatch(Problem::mayLackSchemas))
@@ -397,11 +397,8 @@ public final class MirrorChangeOver {
     /** The pause is in the metadata, so that a change-over does not depend on a registry that may not exist yet. */
     private void pauseSchemaIds() {
         if (!actions.image().supports(Feature.PAUSED_SCHEMA_IDS)) {
-            if (completion().jumps() || !request.isFailover()) {
-                notes.add(
-                        "below metadata version " + Feature.PAUSED_SCHEMA_IDS.version()
-                                + ", a new schema may get an id that the copied records use; run \"lograft schema import\" first");
-            }
+            notes.add("below metadata version " + Feature.PAUSED_SCHEMA_IDS.version()
+                    + ", a new schema may get an id that the copied records use; run \"lograft schema import\" first");
             return;
         }
         retries.run(() -> actions.pauseSchemaIds(schemaJumpCount()), ChangeOverRetries::mayPass);
@@ -427,8 +424,7 @@ public final class MirrorChangeOver {
                 return;
             } catch (RequestFailedException failure) {
                 if (!ChangeOverRetries.mayPass(failure.code())) {
-                    // Without stored steps, a refused completion may have made some topics writable.
-                    throw log.isStored() ? undo(failure) : failure;
+                    throw undo(failure);
                 }
                 // The topics may be writable, so the source must stay as it is.
                 if (actions.nowMs() >= endMs) {

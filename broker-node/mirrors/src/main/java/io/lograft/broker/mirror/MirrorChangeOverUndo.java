@@ -75,7 +75,7 @@ public final class MirrorChangeOverUndo {
                 ? cause
                 : cause.and("These topics may still have read.only=true at the source: "
                         + Amount.some(List.copyOf(undo.frozen))
-                        + (log.isStored() ? ". The mirror keeps trying to remove it" : ""));
+                        + ". The mirror keeps trying to remove it");
     }
 
     /**
@@ -83,7 +83,7 @@ public final class MirrorChangeOverUndo {
      * {@link RequestFailedException} if it cannot store its step, and the next undo then starts from newer metadata.
      */
     public static void ofAbandoned(ChangeOverActions actions, MirrorProgress progress, long id, BrokerId self) {
-        ChangeOverMetadataBuilder log = new ChangeOverMetadataBuilder(progress.mirror(), id, self.value(), true);
+        ChangeOverMetadataBuilder log = new ChangeOverMetadataBuilder(progress.mirror(), id, self.value());
         new MirrorChangeOverUndo(actions, log, List.of(), progress.attemptId()).runUntilDone();
     }
 
@@ -120,8 +120,7 @@ public final class MirrorChangeOverUndo {
             storeStep();
             return true;
         } catch (RequestFailedException failure) {
-            // Without stored steps, no other broker knows of the freeze.
-            return !log.isStored() || (!failure.code().isRetriable() && takeChargeOfLateFreeze());
+            return !failure.code().isRetriable() && takeChargeOfLateFreeze();
         }
     }
 
@@ -150,7 +149,7 @@ public final class MirrorChangeOverUndo {
 
     private void thaw() {
         if (isInCharge() && !frozen.isEmpty()) {
-            Check.that(isStepStored || !log.isStored(), "an undo makes the source writable before its step is stored");
+            Check.that(isStepStored, "an undo makes the source writable before its step is stored");
             frozen.retainAll(actions.setReadOnly(new TreeSet<>(frozen), false).keySet());
         }
     }

@@ -21,15 +21,13 @@ import java.util.TreeMap;
  *       here, the group has moved, and the source no longer changes that offset.
  * </ul>
  *
- * <p>A mirrored offset also follows a source that has gone back, as after a reset or an unclean election. Below metadata
- * version 8 it has no mark. It is then recognized only by the last source offset that this policy has handled, and any
- * offset below the source's is replaced. Does no I/O. Not thread-safe.
+ * <p>A mirrored offset also follows a source that has gone back, as after a reset or an unclean election.  Does no I/O. Not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     private static final long RENEWAL_MS_MAX = 3_600_000;
     private static final int RENEWALS_PER_RETENTION = 8;
 
-    private record Handled(Position position, long atMs, boolean isMarked) {}
+    private record Handled(Position position, long atMs) {}
 
     /** A group's offset in this cluster, and whether a mirror has committed it. */
     public record LocalOffset(long offset, boolean isMirrored) {}
@@ -45,7 +43,6 @@ public final class MirrorOffsetCommitPolicy {
     private final Map<String, Map<TopicPartition, Seen>> ahead = new HashMap<>();
 
     private Map<String, TopicId> topicIds = Map.of();
-    private boolean hasMarks;
 
     /** The partitions in which a group has an offset of its own. They are compared in each round, as it may be deleted. */
     private final Map<String, Set<TopicPartition>> own = new HashMap<>();
@@ -53,11 +50,6 @@ public final class MirrorOffsetCommitPolicy {
     /** Takes this cluster's {@code offsets.retention.minutes}. */
     public MirrorOffsetCommitPolicy(Duration offsetsRetention) {
         renewalMs = Math.min(RENEWAL_MS_MAX, offsetsRetention.toMillis() / RENEWALS_PER_RETENTION);
-    }
-
-    /** From now on, the commits have a mark. The offsets that were copied without one are due again. */
-    public void useMarks() {
-        hasMarks = true;
     }
 
     /** Takes the ids of the topics here. A topic that was recreated has lost its offsets, so they are due again. */
@@ -85,10 +77,7 @@ public final class MirrorOffsetCommitPolicy {
             if (position.offset() >= 0 && ends.containsKey(partition)) {
                 Position clamped = new Position(Math.min(position.offset(), ends.get(partition)), position.metadata());
                 Handled last = last(group, partition);
-                if (last == null
-                        || last.isMarked() != hasMarks
-                        || !last.position().equals(clamped)
-                        || nowMs - last.atMs() >= renewalMs) {
+                if (last == null || !last.position().equals(clamped) || nowMs - last.atMs() >= renewalMs) {
                     due.put(partition, clamped);
                 }
             }
@@ -114,11 +103,11 @@ public final class MirrorOffsetCommitPolicy {
         Set<TopicPartition> kept = new HashSet<>();
         due.forEach((partition, wanted) -> {
             LocalOffset local = here.get(partition);
-            if (isOwn(last(group, partition), local)) {
+            if (local != null && !local.isMirrored()) {
                 kept.add(partition);
             } else if (replaces(wanted, last(group, partition), local)) {
                 commits.put(partition, wanted);
-            } else if (local.isMirrored()) {
+            } else {
                 Seen known = before.get(partition);
                 Seen seen = known != null && known.offset() == local.offset() ? known : new Seen(local.offset(), nowMs);
                 if (seen.atMs() < readAtMs) {
@@ -131,13 +120,6 @@ public final class MirrorOffsetCommitPolicy {
         ahead.put(group, waiting);
         own.put(group, kept);
         return commits;
-    }
-
-    private boolean isOwn(Handled last, LocalOffset here) {
-        return hasMarks
-                && here != null
-                && !here.isMirrored()
-                && (last == null || last.isMarked() || last.position().offset() != here.offset());
     }
 
     private static boolean replaces(Position wanted, Handled last, LocalOffset here) {
@@ -155,14 +137,13 @@ public final class MirrorOffsetCommitPolicy {
             if (own.getOrDefault(group, Set.of()).contains(partition)) {
                 ofGroup.remove(partition);
             } else if (!ahead.getOrDefault(group, Map.of()).containsKey(partition)) {
-                ofGroup.put(partition, new Handled(position, nowMs, hasMarks));
+                ofGroup.put(partition, new Handled(position, nowMs));
             }
         });
     }
 
     /**
-     * Returns true if a source offset for this group and partition has been copied, or skipped in favour of a later one
-     * in this cluster.
+     * Returns true if a source offset for this group and partition has been copied.
      */
     public boolean hasHandled(String group, TopicPartition partition) {
         return last(group, partition) != null;

@@ -153,7 +153,7 @@ public sealed interface MirrorTopicPlan {
         return own.get().isReadOnly() || lead > 0 || (lead == 0 && hasHandedOver);
     }
 
-    /** A source before 0.5.0 tells no time. */
+    /** A copy that has stored no time may have missed any tombstone. */
     private static boolean mayMissTombstones(TopicLink link, MirroredTopicConfig settings, long wallMs) {
         return settings.isCompacted()
                 && link.findings().caughtUpAtMs().values().stream()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.broker.mirror.ChangeOverActions.Problem.Effect;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -24,7 +23,7 @@ final class ChangeOverFindingsTest {
     private static final Problem DENIALS = new Problem("denials-missing", "eve may read here", Effect.REFUSE, false);
     private static final Problem UNREAD = new Problem("not-compared", "no answer", Effect.CHECK_AGAIN, false);
 
-    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
+    private final ModelChangeOver model = new ModelChangeOver(Mirror.Selection.ALL, "");
 
     @AfterEach
     void endRuns() {
@@ -106,7 +105,7 @@ final class ChangeOverFindingsTest {
     }
 
     private static boolean pausesIds(Optional<List<Problem>> problems) {
-        ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST, Mirror.Selection.ALL, "");
+        ModelChangeOver lost = new ModelChangeOver(Mirror.Selection.ALL, "");
         lost.isSourceDown = true;
         lost.problems = problems;
         lost.failOver().notes();

@@ -10,7 +10,6 @@ import io.lograft.access.Operation;
 import io.lograft.access.RoleMember;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MirrorChange;
@@ -97,11 +96,11 @@ final class MirrorAclChangePlannerTest {
                         model.progress().access(),
                         source,
                         model.image().access().values(),
-                        PromotedTopicAcls.NONE,
-                        Feature.SUBNET_ACLS.version() - 1)
+                        PromotedTopicAcls.NONE)
                 .forEach(change -> assertThat(model.change(change).message()).isEmpty());
 
-        assertThat(model.image().access().values()).containsExactlyInAnyOrder(BOB.denying(), block);
+        assertThat(model.image().access().values())
+                .containsExactlyInAnyOrder(BOB.denying(), BOB.denying().from("10.0.0.0/8"), block);
         assertThat(copy(BOB, block)).as("once the source is corrected").containsExactlyInAnyOrder(BOB, block);
     }
 
@@ -126,8 +125,7 @@ final class MirrorAclChangePlannerTest {
                         model.progress().access(),
                         List.of(ofPayroll, ofBanned, newlyBanned, changed, new RoleMember("payroll", "frank")),
                         model.image().access().values(),
-                        PromotedTopicAcls.NONE,
-                        Feature.TOKEN_GROUPS.version() - 1)
+                        PromotedTopicAcls.NONE)
                 .forEach(change -> assertThat(model.change(change).message()).isEmpty());
 
         assertThat(model.image().access().values())

@@ -12,8 +12,6 @@ import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.broker.mirror.ModelChangeOver.Run;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorHold;
@@ -79,15 +77,12 @@ final class MirrorChangeOverTest {
     }
 
     @Test
-    void nothingJumpsInAPromotionOrBeforeTheUpgrade() {
+    void nothingJumpsInAPromotion() {
         ModelChangeOver moved = new ModelChangeOver();
         moved.promote().notes();
 
         assertThat(moved.schemaJumpCount).isZero();
         assertThat(floor(moved)).isZero();
-        ModelChangeOver old = new ModelChangeOver(Feature.OFFSET_JUMPS.version() - 1);
-        assertThat(old.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
-        assertThat(floor(old)).isZero();
     }
 
     @Test
@@ -158,8 +153,7 @@ final class MirrorChangeOverTest {
 
     @Test
     void aPromotionLeavesTheStartToTheGroupsOnlyIfItHasCopiedAll() {
-        ModelChangeOver partial = new ModelChangeOver(
-                MetadataVersion.LATEST, new Mirror.Selection(List.of(), List.of(), List.of("billing")));
+        ModelChangeOver partial = new ModelChangeOver(new Mirror.Selection(List.of(), List.of(), List.of("billing")));
 
         model.promote().notes();
         partial.promote().notes();
@@ -436,23 +430,6 @@ final class MirrorChangeOverTest {
                 .anyMatch(note -> note.startsWith("topic restored was NOT promoted"));
         assertThat(model.promote().notes()).anyMatch(note -> note.startsWith("topic restored was NOT promoted"));
         assertThat(model.mirrorState()).isEqualTo(Mirror.State.ENDED);
-    }
-
-    @Test
-    void belowVersionSixNothingNewIsStoredAndAFreezeIsMentioned() {
-        ModelChangeOver old = new ModelChangeOver(Feature.MIRRORS.version());
-        old.isTransactionOpen = true;
-        assertThat(old.promote().failure()).hasMessageContaining("a transaction is open");
-        assertUndone(old, "after the failure");
-
-        old.promote().until(WATCHING);
-        assertThat(old.promote().failure())
-                .hasMessageContaining("read.only=true at the source already, and keep it: a, b");
-
-        old.isTransactionOpen = false;
-        assertThat(old.promote().notes()).isEmpty();
-        assertThat(old.states()).containsOnly(PROMOTED);
-        assertThat(old.mirrorState()).isEqualTo(Mirror.State.ENDED);
     }
 
     /** The run dies when an action is carried out, and the procedure has not heard of it. */

@@ -88,7 +88,6 @@ class MirrorOffsetCommitPolicyTest {
 
     @Test
     void anOffsetThatWasCommittedHereStaysUntilItIsDeletedAlsoBehindTheSources() {
-        policy.useMarks();
         copy(40, 100);
         here.put(ORDERS, new LocalOffset(40, false));
 
@@ -97,15 +96,6 @@ class MirrorOffsetCommitPolicyTest {
         here.clear();
         assertThat(copy(60, 100)).contains(60L);
         assertThat(policy.hasMoved("g")).isFalse();
-    }
-
-    @Test
-    void anOffsetThatWasCopiedBeforeThereWereMarksGetsOneAtOnce() {
-        copy(40, 100);
-        here.put(ORDERS, new LocalOffset(40, false));
-        policy.useMarks();
-
-        assertThat(copy(40, 100)).contains(40L);
     }
 
     @Test

@@ -2,20 +2,18 @@ package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.MetadataVersion;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class MirroredTopicConfigTest {
-    @ParameterizedTest
-    @ValueSource(ints = {7, 8})
-    void flushModeQuorumIsNeitherCopiedNorMissed(int metadataVersion) {
+    @Test
+    void flushModeQuorumIsNeitherCopiedNorMissed() {
         SourceClusterClient.Settings source =
                 new SourceClusterClient.Settings(Map.of("flush.mode", "quorum"), Set.of(), "");
 
-        MirroredTopicConfig copied = MirroredTopicConfig.of(source, metadataVersion);
+        MirroredTopicConfig copied = MirroredTopicConfig.of(source, MetadataVersion.LATEST);
 
         assertThat(copied.values()).isEmpty();
         assertThat(copied.note()).isEmpty();
@@ -23,11 +21,13 @@ final class MirroredTopicConfigTest {
 
     /** The quorum would refuse the whole topic with it. */
     @Test
-    void aSettingThatNeedsALaterMetadataVersionIsLeftOutUntilThen() {
+    void aValueThatThisClusterDoesNotAllowIsLeftOutAndNamed() {
         SourceClusterClient.Settings source = new SourceClusterClient.Settings(
-                Map.of("max.decompressed.message.bytes", "1000", "retention.ms", "5"), Set.of(), "");
+                Map.of("max.decompressed.message.bytes", "many", "retention.ms", "5"), Set.of(), "");
 
-        assertThat(MirroredTopicConfig.of(source, 7).values()).containsOnlyKeys("retention.ms");
-        assertThat(MirroredTopicConfig.of(source, 8).values()).isEqualTo(source.values());
+        MirroredTopicConfig copied = MirroredTopicConfig.of(source, MetadataVersion.LATEST);
+
+        assertThat(copied.values()).containsOnlyKeys("retention.ms");
+        assertThat(copied.note()).contains("max.decompressed.message.bytes=many");
     }
 }

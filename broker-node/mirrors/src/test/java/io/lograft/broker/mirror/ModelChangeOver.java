@@ -9,10 +9,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -80,19 +78,14 @@ final class ModelChangeOver {
     private long lastId;
 
     ModelChangeOver() {
-        this(MetadataVersion.LATEST);
+        this(Mirror.Selection.ALL);
     }
 
-    ModelChangeOver(int metadataVersion) {
-        this(metadataVersion, Mirror.Selection.ALL);
+    ModelChangeOver(Mirror.Selection selection) {
+        this(selection, "http://registry");
     }
 
-    ModelChangeOver(int metadataVersion, Mirror.Selection selection) {
-        this(metadataVersion, selection, Feature.OFFSET_JUMPS.isSupportedAt(metadataVersion) ? "http://registry" : "");
-    }
-
-    ModelChangeOver(int metadataVersion, Mirror.Selection selection, String registryUrl) {
-        metadata.useVersion(metadataVersion);
+    ModelChangeOver(Mirror.Selection selection, String registryUrl) {
         change(new MirrorChange.Define(new Mirror(
                 MIRROR,
                 new Mirror.Source("source:9092", "", "source", registryUrl),
@@ -294,15 +287,12 @@ final class ModelChangeOver {
         }
 
         @Override
-        public void submit(List<MirrorChange> changes) {
-            boolean completes = changes.stream().anyMatch(MirrorChange.Complete.class::isInstance);
-            run.perform(completes ? Action.COMPLETE : Action.STORE, () -> {
-                for (MirrorChange change : changes) {
-                    MirrorFailures.check(
-                            isQuorumDown
-                                    ? MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller")
-                                    : change(change));
-                }
+        public void submit(MirrorChange change) {
+            run.perform(change instanceof MirrorChange.Complete ? Action.COMPLETE : Action.STORE, () -> {
+                MirrorFailures.check(
+                        isQuorumDown
+                                ? MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller")
+                                : change(change));
                 return null;
             });
         }
@@ -431,9 +421,6 @@ final class ModelChangeOver {
     }
 
     MetadataCommandReply submit(MetadataCommand command) {
-        if (command.neededVersion() > image().metadataVersion()) {
-            throw new AssertionError(command + " needs a later metadata version");
-        }
         return metadata.submit(command).join();
     }
 

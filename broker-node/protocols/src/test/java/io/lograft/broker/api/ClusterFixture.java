@@ -7,6 +7,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
@@ -42,6 +43,11 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
     /** Makes it a cluster that was founded at this metadata version. Only for a test of that version, or of an upgrade. */
     public void useVersion(int version) {
         image = image.apply(image.index() + 1, List.of(Founding.record(image.clusterId(), version)));
+    }
+
+    /** Applies records as they are, for a state that no command makes. */
+    public void apply(List<MetadataRecord> records) {
+        image = image.apply(image.index() + 1, records);
     }
 
     public void topic(String name, int partitions) {

@@ -302,7 +302,7 @@ public final class RemoteLogCore {
         if (isBucketOutdated
                 || isStartDue(present, policy)
                 || !restoreHold.stillHeld(present, policy.tick()).equals(held())
-                || isFoldDue(present, policy, nowMs)) {
+                || isFoldDue(present, nowMs)) {
             return Optional.of(propose(present, policy));
         }
         Optional<RemoteLogEffect> expiry = entries().stream()
@@ -358,8 +358,8 @@ public final class RemoteLogCore {
      * Each change folds its manifest, but a quiet partition may have inherited one that is not folded. After an upgrade
      * that is true of all partitions at once, so each waits for a random time, and uploads do not queue behind them.
      */
-    private boolean isFoldDue(RemoteManifestBuilder present, RemoteUploadPolicy policy, long nowMs) {
-        if (!present.isFoldDue(limits.pageEntries(), policy.pageLevelMax())) {
+    private boolean isFoldDue(RemoteManifestBuilder present, long nowMs) {
+        if (!present.isFoldDue(limits.pageEntries())) {
             foldAtMs = OptionalLong.empty();
         } else if (foldAtMs.isEmpty()) {
             foldAtMs = OptionalLong.of(nowMs + Math.floorMod(random.getAsLong(), limits.foldDelayMsMax()));
@@ -409,8 +409,7 @@ public final class RemoteLogCore {
         RemoteManifestBuilder builder = building.builder();
         long from = builder.endOffset();
         // The next object has to be worth its request too.
-        boolean mayContinue = policy.tick().mayUploadAhead()
-                && !uploadsOneObject
+        boolean mayContinue = !uploadsOneObject
                 && !builder.isBackup()
                 && building.begunCount() + 1 < limits.objectsPerManifest()
                 && log.stableBytesFrom(from) >= 2L * limits.objectBytes();
@@ -449,10 +448,8 @@ public final class RemoteLogCore {
 
     private RemoteLogEffect propose(RemoteManifestBuilder next, RemoteUploadPolicy policy) {
         restoreHold.advanceStart(next, policy.startOffset(next), policy.tick());
-        List<RemoteLogEffect.StoreManifest.Page> pages = next.fold(
-                limits.pageEntries(),
-                policy.pageLevelMax(),
-                first -> newKey(RemoteObjectKeys.PAGE, first.baseOffset()));
+        List<RemoteLogEffect.StoreManifest.Page> pages =
+                next.fold(limits.pageEntries(), first -> newKey(RemoteObjectKeys.PAGE, first.baseOffset()));
         RemoteManifest finished = next.build(pointer, policy.tick().topic());
         String key = newKey(RemoteObjectKeys.MANIFEST, finished.generation());
         RemoteLogEffect.StoreManifest store = new RemoteLogEffect.StoreManifest(key, finished, pages);

@@ -16,17 +16,13 @@ public sealed interface RemoteLogEvent {
      * The partition's current state, delivered about once a second and after each result.
      *
      * @param isTailPending its topic is sealed, and the quorum waits for its {@link RemoteLogEffect.ConfirmTail}
-     * @param mayNestPages all brokers can read a page that lists pages
-     * @param mayUploadAhead all brokers know that an object may be stored without the one in front of it
      */
     record Tick(
             LogSnapshotForUpload log,
             MetadataRecord.RemoteLogRecord pointer,
             RemoteManifest.Topic topic,
             long wallMs,
-            boolean isTailPending,
-            boolean mayNestPages,
-            boolean mayUploadAhead)
+            boolean isTailPending)
             implements RemoteLogEvent {}
 
     record ManifestLoaded(RemoteManifest manifest) implements RemoteLogEvent {}

@@ -131,20 +131,17 @@ final class RemoteManifestBuilder {
     }
 
     /** Returns true if {@link #fold} would write a page. */
-    boolean isFoldDue(int pageEntries, int levelMax) {
-        return IntStream.range(0, levelMax)
-                .takeWhile(this::hasLevel)
+    boolean isFoldDue(int pageEntries) {
+        return IntStream.iterate(0, this::hasLevel, level -> level + 1)
                 .anyMatch(level -> !foldable(level, pageEntries).isEmpty());
     }
 
     /**
      * Moves entries to new pages, so that at most twice {@code pageEntries} of each level stay in the manifest.
-     *
-     * @param levelMax the highest {@link RemoteObject#level} that a new page may have
      */
-    List<Page> fold(int pageEntries, int levelMax, Function<RemoteObject, String> keyOfPage) {
+    List<Page> fold(int pageEntries, Function<RemoteObject, String> keyOfPage) {
         List<Page> pages = foldHeld(pageEntries, keyOfPage);
-        for (int level = 0; level < levelMax && hasLevel(level); level++) {
+        for (int level = 0; hasLevel(level); level++) {
             for (Span span : foldable(level, pageEntries).reversed()) {
                 List<RemoteObject> folded = entries.subList(span.from(), span.to());
                 Page page = new Page(keyOfPage.apply(folded.getFirst()), List.copyOf(folded));

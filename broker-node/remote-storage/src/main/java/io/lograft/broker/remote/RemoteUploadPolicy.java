@@ -102,11 +102,6 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits, long
                 retainedFrom(objects(builder.entries()), builder.endOffset(), log().gate()));
     }
 
-    /** Returns the highest {@link RemoteObject#level} that a new page may have. */
-    int pageLevelMax() {
-        return tick.mayNestPages() ? Integer.MAX_VALUE : 1;
-    }
-
     boolean isHeldTier() {
         return log().heldFrom() < Long.MAX_VALUE
                 && !wantsBackup()

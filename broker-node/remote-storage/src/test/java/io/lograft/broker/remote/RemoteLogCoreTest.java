@@ -65,7 +65,7 @@ final class RemoteLogCoreTest {
                 0,
                 RestorePointNeeds.ALL.withoutUnread());
         List<RemoteLogEffect> effects = new ArrayList<>();
-        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false, true, true), 0, effects);
+        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false), 0, effects);
         return effects;
     }
 
@@ -90,7 +90,7 @@ final class RemoteLogCoreTest {
                     0,
                     RestorePointNeeds.ALL.withoutUnread());
             List<RemoteLogEffect> effects = new ArrayList<>();
-            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false, true, true), 0, effects);
+            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false), 0, effects);
 
             assertThat(leader.expiredBelow()).hasValue(LOG_END);
             assertThat(effects.getFirst())

@@ -29,16 +29,14 @@ final class RemoteManifestBuilderTest {
         }
     }
 
-    private void fold(int levelMax) {
-        boolean isDue = builder.isFoldDue(PAGE_ENTRIES, levelMax);
+    private void fold() {
+        boolean isDue = builder.isFoldDue(PAGE_ENTRIES);
         var written = builder.fold(
-                PAGE_ENTRIES,
-                levelMax,
-                first -> keys.key(RemoteObjectKeys.PAGE, first.baseOffset(), random.nextLong()));
+                PAGE_ENTRIES, first -> keys.key(RemoteObjectKeys.PAGE, first.baseOffset(), random.nextLong()));
         written.forEach(page -> pages.put(page.key(), page.entries()));
 
         assertThat(!written.isEmpty()).isEqualTo(isDue);
-        assertThat(builder.isFoldDue(PAGE_ENTRIES, levelMax)).isFalse();
+        assertThat(builder.isFoldDue(PAGE_ENTRIES)).isFalse();
         assertThat(builder.entries().getLast().isPage()).isFalse();
     }
 
@@ -49,11 +47,11 @@ final class RemoteManifestBuilderTest {
     }
 
     @Test
-    void theUploadOfAWholeLogIsFoldedAtOnceAndOlderBrokersGetNoPagesOfPages() {
+    void theUploadOfAWholeLogIsFoldedAtOnce() {
         append(1_000);
-        fold(1);
+        fold();
 
-        assertThat(builder.entries()).noneMatch(RemoteObject::isPageOfPages);
+        assertThat(builder.entries()).anyMatch(RemoteObject::isPageOfPages);
         assertThat(builder.entries().stream().filter(entry -> !entry.isPage())).hasSize(2 * PAGE_ENTRIES);
     }
 
@@ -64,7 +62,7 @@ final class RemoteManifestBuilderTest {
         RemoteObject page = RemoteObject.page("p/x.page", newest);
         newest.clear();
         newest.add(page);
-        fold(1);
+        fold();
 
         assertThat(builder.entries().stream().filter(entry -> !entry.isPage())).hasSize(PAGE_ENTRIES + 1);
     }
@@ -77,7 +75,7 @@ final class RemoteManifestBuilderTest {
             while (builder.entries().getFirst().isPage()) {
                 builder.unfold(pages.get(builder.entries().getFirst().key()));
             }
-            fold(Integer.MAX_VALUE);
+            fold();
 
             assertThat(builder.entries().getFirst().isPage()).isFalse();
             assertThat(builder.entries().stream()

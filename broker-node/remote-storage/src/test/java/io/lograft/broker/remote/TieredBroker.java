@@ -399,7 +399,7 @@ public final class TieredBroker implements Clock {
                 .isTrue();
     }
 
-    /** Deletes the topic, and with it the replica, as metadata versions below 7 do. */
+    /** Deletes the topic, and with it the replica, without a last upload. */
     public void deleteTopic() {
         deleteUnsealed("orders");
         dropDisk();

@@ -16,7 +16,6 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
@@ -47,11 +46,7 @@ final class QueueBench {
     final TransactionalCluster cluster = new TransactionalCluster();
 
     QueueBench() {
-        this(MetadataVersion.LATEST);
-    }
 
-    QueueBench(int metadataVersion) {
-        cluster.metadata.useVersion(metadataVersion);
         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE));
         cluster.openReplicas();
         set("share.auto.offset.reset", "earliest");

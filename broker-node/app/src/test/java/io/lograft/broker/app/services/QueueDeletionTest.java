@@ -7,14 +7,12 @@ import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.model.PartitionId;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 final class QueueDeletionTest {
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void theStateOfADeletedTopicGoesWithItsQueue(int metadataVersion) {
-        QueueBench bench = new QueueBench(metadataVersion);
+    @Test
+    void theStateOfADeletedTopicGoesWithItsQueue() {
+        QueueBench bench = new QueueBench();
         PartitionId mails = bench.createTopic("mails", Map.of("remote.storage.enable", "true"));
         bench.run(mails, new QueuePartitionAdminOperation.Start());
         bench.cluster.deleteTopic("mails");

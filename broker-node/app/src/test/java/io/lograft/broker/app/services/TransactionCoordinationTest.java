@@ -28,8 +28,8 @@ import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.transaction.TransactionEndReason;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.broker.transport.LeaderLookupResult;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -87,27 +87,6 @@ final class TransactionCoordinationTest {
         cluster.openReplicas();
         coordinator = cluster.member(coordinatorId).transactions();
         producer = granted(coordinator.init(ID, TIMEOUT_MS, Optional.empty()));
-    }
-
-    @Test
-    void beforeTheUpgradeEverythingIsRefusedWithTheCommandThatHelps() {
-        cluster.metadata.useVersion(Feature.TRANSACTIONS.version() - 1);
-        TransactionCoordinatorService any = cluster.member(new BrokerId(1)).transactions();
-        TransactionalProducerIdAndEpoch some = new TransactionalProducerIdAndEpoch(1, (short) 0);
-        assertThat(List.of(
-                        any.find(ID),
-                        any.init(ID, 1, Optional.empty()),
-                        any.add(ID, some, List.of(), NO_CONNECTION),
-                        any.commitOffsets(
-                                ID,
-                                some,
-                                V2,
-                                new GroupRequest.CommitOffsets(GROUP, GroupRequest.MemberRef.OUTSIDER, List.of())),
-                        any.end(ID, some, Outcome.COMMIT, V2, NO_CONNECTION),
-                        any.describe(ID),
-                        any.abort(ID),
-                        any.abortAt(new PartitionId(new TopicId(1, 1), 0), some)))
-                .allSatisfy(reply -> assertThat(reply.join().toString()).contains("lograft metadata upgrade"));
     }
 
     @Test
@@ -252,8 +231,9 @@ final class TransactionCoordinationTest {
     @ParameterizedTest
     @EnumSource
     void aTransactionThatLosesARestorableTopicCommitsNeitherRecordsNorOffsets(Afterwards afterwards) {
-        cluster.metadata.useVersion(Feature.SEALED_TOPICS.version() - 1);
-        deleteATieredTopicWithinATransaction(afterwards);
+        TopicId results = deleteATieredTopicWithinATransaction();
+        cluster.metadata.apply(List.of(new MetadataRecord.RemoveTopicRecord(results, 1)));
+        restartAfter(afterwards, results);
 
         assertThat(cluster.await(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION)))
                 .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
@@ -270,12 +250,12 @@ final class TransactionCoordinationTest {
     @ParameterizedTest
     @EnumSource
     void aTransactionCommitsThoughOneOfItsTopicsIsSealed(Afterwards afterwards) {
-        deleteATieredTopicWithinATransaction(afterwards);
+        restartAfter(afterwards, deleteATieredTopicWithinATransaction());
 
         granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
     }
 
-    private void deleteATieredTopicWithinATransaction(Afterwards afterwards) {
+    private TopicId deleteATieredTopicWithinATransaction() {
         start();
         PartitionId tiered =
                 new PartitionId(cluster.createTopic("results", 1, Map.of("remote.storage.enable", "true")), 0);
@@ -284,11 +264,14 @@ final class TransactionCoordinationTest {
                 .isEqualTo(ErrorCode.NONE);
         assertThat(commitOffset(10, V2)).isInstanceOf(GroupReply.Committed.class);
         cluster.deleteTopic("results");
+        return tiered.topic();
+    }
+
+    private void restartAfter(Afterwards afterwards, TopicId deleted) {
         if (afterwards == Afterwards.RECREATED) {
             cluster.createTopic("results", 1);
         } else if (afterwards == Afterwards.RESTORED) {
-            cluster.metadata.carryOut(
-                    new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(tiered.topic(), 0)));
+            cluster.metadata.carryOut(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted, 0)));
         }
         cluster.restartAll();
         coordinator = cluster.member(coordinatorId).transactions();

@@ -9,7 +9,6 @@ import io.lograft.broker.group.GroupReply.JoinedMember;
 import io.lograft.broker.group.GroupReply.Synced;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -220,9 +219,7 @@ final class ClassicRebalanceCore {
 
     /** The generation as it would be written with these assignments. */
     ClassicGeneration generation(Map<String, OpaqueBytes> assignments, GroupContext context) {
-        long topicsHash = context.topics().supports(Feature.TOPIC_INCARNATIONS)
-                ? ReplacedTopicFence.hash(members, this, assignments, context)
-                : 0;
+        long topicsHash = ReplacedTopicFence.hash(members, this, assignments, context);
         return new ClassicGeneration(
                         protocolType,
                         generationId,

@@ -143,11 +143,6 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         return runtime.collectByShard(GroupShardAdapter::list);
     }
 
-    /** Returns the group offsets of each active shard, for backups. */
-    public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsSummary>>> snapshots() {
-        return runtime.snapshots(GroupShardAdapter::offsetSummariesForBackup);
-    }
-
     /** Returns one page of a shard's offsets for a restore point, or no snapshot if the shard is not active here. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsPage>>> offsetsPage(
             int partition, String fromGroup, long bytesMax) {

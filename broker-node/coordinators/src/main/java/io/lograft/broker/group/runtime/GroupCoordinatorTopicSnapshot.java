@@ -1,7 +1,6 @@
 package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.group.GroupCoordinatorTopicView;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
@@ -116,9 +115,6 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
 
     @Override
     public int leaderEpoch(PartitionId partition) {
-        if (!supports(Feature.RESTORE_EPOCHS)) {
-            return -1;
-        }
         // An offset that is committed before the groups hear of a restore must count as one from before it.
         ClusterImage now = newest.get();
         ClusterImage known = restoredEpoch(now, partition) == restoredEpoch(image, partition)
@@ -157,10 +153,5 @@ final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
     @Override
     public boolean isVisible(String reader, String topic) {
         return reader.isEmpty() || maySee.test(reader, topic);
-    }
-
-    @Override
-    public boolean supports(Feature feature) {
-        return image.supports(feature);
     }
 }

@@ -155,10 +155,6 @@ public final class GroupShardAdapter implements CoordinatorCore<GroupRequest, Gr
         return shard.offsetSummaries(wallMs);
     }
 
-    Collection<GroupOffsetsSummary> offsetSummariesForBackup() {
-        return shard.offsetSummariesForBackup();
-    }
-
     GroupOffsetsPage offsetsPageForBackup(String fromGroup, long bytesMax) {
         return shard.offsetsPageForBackup(fromGroup, bytesMax);
     }

@@ -21,7 +21,6 @@ import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -189,24 +188,15 @@ public final class BrokerQueueService implements QueueOperations {
     @Override
     public CompletableFuture<QueueAdminResult> restoreRedrive(
             String queue, PartitionId letters, DeadLetterPosition next) {
-        if (!context.image().get().supports(Feature.BROKER_REDRIVES)) {
-            return CompletableFuture.completedFuture(QueueAdminResult.refused(
-                    ErrorCode.INVALID_REQUEST,
-                    "the position of a redrive needs metadata version " + Feature.BROKER_REDRIVES.version()));
-        }
         return ClusterRedriveActions.advance(context, queue, letters, next).thenApply(QueuePeerMessageCodec::report);
     }
 
     @Override
     public CompletableFuture<QueueAdminResult> removeRedrivePositions(String queue) {
-        // An older metadata version stores none.
-        CompletableFuture<AskAboutQueueResponse> removed = context.image().get().supports(Feature.BROKER_REDRIVES)
-                ? new QueueDeletion(context, queue).removePositions()
-                : CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
-        return removed.thenApply(QueuePeerMessageCodec::report);
+        return new QueueDeletion(context, queue).removePositions().thenApply(QueuePeerMessageCodec::report);
     }
 
-    /** Returns the actions for a {@link RedriveRunner}. Only from {@link Feature#BROKER_REDRIVES} on. */
+    /** Returns the actions for a {@link RedriveRunner}. */
     public RedriveActions redriveActions(String queue, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
         return new ClusterRedriveActions(context, queue, barrier, group);
     }

@@ -1,7 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -34,11 +33,9 @@ record QueueDeletion(QueueContext context, String queue) {
      * Deletes the queue's redrive positions and its state for all topics, including those restored under another name.
      */
     CompletableFuture<AskAboutQueueResponse> ofQueue(List<String> names) {
-        ClusterImage image = context.image().get();
-        if (!image.supports(Feature.WHOLE_QUEUE_DELETION)) {
-            return ofTopics(names);
-        }
-        int shardCount = image.topic(InternalTopic.QUEUES.topicName())
+        int shardCount = context.image()
+                .get()
+                .topic(InternalTopic.QUEUES.topicName())
                 .filter(topic -> topic.internalTopic().isPresent())
                 .map(topic -> topic.partitions().size())
                 .orElse(0);

@@ -11,7 +11,6 @@ import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.queue.partition.UnfinishedQueueRecordPages;
 import io.lograft.broker.queue.service.DeadLetterTopicConfigRules;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -126,10 +125,7 @@ final class QueuePartitionAdminHandler {
     private void reset(QueuePartitionLeadership term, QueuePartitionAdminOperation.Reset reset) {
         UnfinishedQueueRecords asked = reset.unfinished();
         ReplicaReadBounds view = term.partition.view();
-        // The store of an older version would take the head without its pages.
-        long listedEnd = term.image().supports(Feature.UNFINISHED_QUEUE_RECORDS)
-                ? term.partition.log().logEndOffset()
-                : 0;
+        long listedEnd = term.partition.log().logEndOffset();
         UnfinishedQueueRecords unfinished =
                 asked.upTo(Math.max(asked.startOffset(), listedEnd)).from(view.logStartOffset());
         long offset = unfinished.next();
@@ -137,8 +133,7 @@ final class QueuePartitionAdminHandler {
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         QueueReset.Builder state = QueueReset.newBuilder()
                 .setDropsRedrives(reset.cause() == Cause.WAY_BACK)
-                .setKeepsOwnProgress(
-                        reset.cause() == Cause.MIRROR && term.image().supports(Feature.MIRROR_OWNERSHIP))
+                .setKeepsOwnProgress(reset.cause() == Cause.MIRROR)
                 .setState(term.encode(
                         QueueStateHeader.at(offset, epoch, queue.policy().rules())
                                 .withOwnProgress(reset.cause() == Cause.OPERATOR)));

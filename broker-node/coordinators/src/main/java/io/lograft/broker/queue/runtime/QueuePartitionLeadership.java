@@ -10,7 +10,6 @@ import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.broker.usage.UnservedRequestTracker.Flow;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -263,7 +262,6 @@ final class QueuePartitionLeadership {
     /** Encodes a head for the store. Only a mirror asks whose the progress is, so other topics have no mark. */
     ByteString encode(QueueStateHeader head) {
         boolean isMarked = head.hasOwnProgress()
-                && image().supports(Feature.MIRROR_OWNERSHIP)
                 && image().mirrors().link(partition.id().topic()).isPresent();
         return ByteString.copyFrom(head.withOwnProgress(isMarked).encode());
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -9,7 +10,6 @@ import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
@@ -42,9 +42,8 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
     }
 
     private CompletableFuture<AskAboutQueueResponse> handle(AskAboutQueueRequest request) {
-        // The asking broker may have seen the upgrade first.
-        if (!InternalTopic.QUEUES.isReservedIn(context.image().get().metadataVersion())) {
-            return refuse(ErrorCode.UNAVAILABLE, InternalTopic.QUEUES.refusalBeforeUpgrade());
+        if (context.image().get().clusterId().isEmpty()) {
+            return refuse(ErrorCode.UNAVAILABLE, CoordinatorTopic.NOT_JOINED);
         }
         int topicIdBytes = switch (request.getKindCase()) {
             case ENROL, FORGET, CHECK_NAME, CHANGE_POSITIONS, LIST_STATE -> 0;

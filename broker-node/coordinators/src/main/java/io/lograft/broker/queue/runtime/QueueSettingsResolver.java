@@ -3,7 +3,6 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.ClusterImage;
@@ -51,7 +50,7 @@ public final class QueueSettingsResolver {
                         of(image, queue, QueueSettingTable.SHARE_ORDER).equals("key"),
                         hasDelays,
                         isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
-                        hasDelays && image.supports(Feature.DELIVERY_TIME_FORMATS)),
+                        hasDelays),
                 new QueueDeliverySettings.Retries(
                         of(image, queue, QueueSettingTable.SHARE_ATTEMPTS),
                         of(image, queue, QueueSettingTable.SHARE_BACKOFF),
@@ -90,15 +89,13 @@ public final class QueueSettingsResolver {
 
     /** The queues whose unfinished records become dead letters before retention deletes them. */
     List<String> queuesDeadLetteringExpired(ClusterImage image) {
-        return !image.supports(Feature.DEAD_LETTERS_ON_EXPIRY)
-                ? List.of()
-                : image.settingsOwners().stream()
-                        .filter(owner -> owner.kind() == SettingsOwner.Kind.GROUP)
-                        .map(SettingsOwner::name)
-                        .filter(queue -> !of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC)
-                                        .isEmpty()
-                                && of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED))
-                        .sorted()
-                        .toList();
+        return image.settingsOwners().stream()
+                .filter(owner -> owner.kind() == SettingsOwner.Kind.GROUP)
+                .map(SettingsOwner::name)
+                .filter(queue -> !of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC)
+                                .isEmpty()
+                        && of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED))
+                .sorted()
+                .toList();
     }
 }

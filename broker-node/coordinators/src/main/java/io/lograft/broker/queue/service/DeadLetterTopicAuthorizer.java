@@ -7,7 +7,6 @@ import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.service.SettingChange;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -116,7 +115,7 @@ public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, Queue
 
     /** Stores who chose the dead-letter topic, unless the choice needed no permission. */
     private void recordChooser(SettingChange change, Caller chooser) {
-        if (chooser.authorizer().isEnforcing() && topics.image().get().supports(Feature.DEAD_LETTER_PRINCIPAL)) {
+        if (chooser.authorizer().isEnforcing()) {
             change.set().put(CHOOSER_KEY, chooser.storedIdentity().text());
         } else {
             change.removed().add(CHOOSER_KEY);

@@ -3,11 +3,11 @@ package io.lograft.broker.transaction.runtime;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.ConsultRequest;
 import io.lograft.proto.v1.ConsultResponse;
@@ -54,10 +54,10 @@ final class TransactionPeerApi extends TransactionPeerServiceGrpc.TransactionPee
                 (index, reply) -> answers.add(TransactionPeerMessageCodec.encodeResponse(index, reply)));
     }
 
-    /** Followers would refuse a malformed marker, and older brokers would not understand any. */
+    /** Followers would refuse a malformed marker. */
     private Optional<String> faultOf(ConsultRequest request) {
-        if (!InternalTopic.TRANSACTIONS.isReservedIn(image.get().metadataVersion())) {
-            return Optional.of(InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
+        if (image.get().clusterId().isEmpty()) {
+            return Optional.of(CoordinatorTopic.NOT_JOINED);
         }
         return request.getQuestionsList().stream().allMatch(TransactionPeerApi::isWellFormed)
                 ? Optional.empty()

@@ -5,16 +5,12 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.transaction.TransactionEffect;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AdmitQuestion;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.PeerAnswer;
 import io.lograft.proto.v1.PeerQuestion;
 import io.lograft.proto.v1.ResolveQuestion;
 import io.lograft.wire.ErrorCodes;
-import io.lograft.wire.WireBytes;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Converts inter-broker transaction requests and responses to and from protobuf; see {@code transaction_peer.proto}.
@@ -26,8 +22,6 @@ final class TransactionPeerMessageCodec {
         return PeerQuestion.newBuilder()
                 .setParticipant(TransactionRecordCodec.value(marker.participant()))
                 .setWriteMarker(TransactionRecordCodec.value(marker.decision()))
-                .addAllOutputTopicIds(
-                        marker.outputs().stream().map(WireBytes::topicId).toList())
                 .build();
     }
 
@@ -50,13 +44,6 @@ final class TransactionPeerMessageCodec {
             default -> throw new IllegalArgumentException("participants do not ask " + request);
         }
         return question.build();
-    }
-
-    static Set<TopicId> outputs(PeerQuestion question) {
-        return question.getOutputTopicIdsList().stream()
-                .filter(id -> id.size() == TopicId.SIZE_BYTES)
-                .map(WireBytes::topicId)
-                .collect(Collectors.toSet());
     }
 
     static TransactionRequest.Admit admit(PeerQuestion question) {

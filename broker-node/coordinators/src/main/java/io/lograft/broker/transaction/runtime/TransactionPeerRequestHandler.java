@@ -13,14 +13,12 @@ import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import io.lograft.proto.v1.PeerQuestion;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -79,15 +77,14 @@ final class TransactionPeerRequestHandler {
             case WRITE_MARKER ->
                 writeMarker(
                         TransactionRecordCodec.participant(request.getParticipant()),
-                        TransactionRecordCodec.decision(request.getWriteMarker()),
-                        TransactionPeerMessageCodec.outputs(request));
+                        TransactionRecordCodec.decision(request.getWriteMarker()));
             case KIND_NOT_SET ->
                 refusal(ErrorCode.UNSUPPORTED_VERSION, "this broker does not know that kind of question");
         };
     }
 
     private CompletableFuture<TransactionReply> writeMarker(
-            TransactionParticipant participant, TransactionDecision decision, Set<TopicId> outputs) {
+            TransactionParticipant participant, TransactionDecision decision) {
         return switch (participant) {
             case TransactionParticipant.Partition(PartitionId id) ->
                 partitions
@@ -99,8 +96,7 @@ final class TransactionPeerRequestHandler {
                 GroupRequest.EndTransaction end = new GroupRequest.EndTransaction(
                         groupId,
                         new OffsetCommitTransactionId(producer.producerId(), producer.epoch(), decision.number()),
-                        decision.outcome() == Outcome.COMMIT,
-                        outputs);
+                        decision.outcome() == Outcome.COMMIT);
                 yield groups.handle(end, new CompletableFuture<>())
                         .thenApply(reply -> reply instanceof GroupReply.Refused refused
                                 ? new TransactionReply.Refused(refused.failure())

@@ -77,9 +77,9 @@ public final class TransactionCoordinatorService {
         this.image = image;
     }
 
-    /** Returns true once the cluster has the metadata version that transactions need. */
+    /** Returns true once this broker has metadata. */
     public boolean isAvailable() {
-        return InternalTopic.TRANSACTIONS.isReservedIn(image.get().metadataVersion());
+        return !image.get().clusterId().isEmpty();
     }
 
     /** Finds the coordinator of a transactional id, and creates {@code __transaction_state} first if needed. */
@@ -187,11 +187,9 @@ public final class TransactionCoordinatorService {
             PartitionId partition, TransactionalProducerIdAndEpoch producer) {
         Optional<ReplicaRuntime> leader =
                 partitions.find(partition).filter(found -> found.view().isLeader());
-        if (!isAvailable() || leader.isEmpty()) {
+        if (leader.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    isAvailable()
-                            ? new Refused(ErrorCode.NOT_LEADER, "this broker does not lead the partition")
-                            : unavailable());
+                    new Refused(ErrorCode.NOT_LEADER, "this broker does not lead the partition"));
         }
         return leader.get()
                 .queries()
@@ -283,15 +281,11 @@ public final class TransactionCoordinatorService {
         });
     }
 
-    private Optional<Refused> check(String transactionalId) {
-        return isAvailable() ? TransactionRequest.checkId(transactionalId) : Optional.of(unavailable());
-    }
-
     /** A final refusal from a broker that is only starting would deny a repeated commit that has succeeded. */
-    private Refused unavailable() {
+    private Optional<Refused> check(String transactionalId) {
         return image.get().clusterId().isEmpty()
-                ? new Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED)
-                : new Refused(ErrorCode.INVALID_REQUEST, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
+                ? Optional.of(new Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED))
+                : TransactionRequest.checkId(transactionalId);
     }
 
     /** Refuses a participant that would never take its marker, or that no producer may write to. */

@@ -8,12 +8,12 @@ import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOffsetsSummary;
+import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -43,8 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded. The
- * metadata version is the last one that seals no topic, unless a test raises it.
+ * What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded.
  */
 final class RestoredOffsetsTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
@@ -86,16 +85,19 @@ final class RestoredOffsetsTest {
         image = image.apply(image.index() + 1, List.of(new RemoteLogRecord(FIRST, end, "key", extent)));
     }
 
-    /** Only there does the deletion of a topic lose the records that were not uploaded. */
-    private void useVersionWithoutLastUploads() {
+    /** Deletes the topic and its replica without a last upload, which loses the records that were not uploaded. */
+    private void deleteWithoutLastUpload() {
+        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         image = image.apply(
-                image.index() + 1, List.of(Founding.record("cluster", Feature.SEALED_TOPICS.version() - 1)));
+                image.index() + 1,
+                List.of(new MetadataRecord.RemoveTopicRecord(
+                        ORDERS,
+                        image.hostedTopic(ORDERS).orElseThrow().partitions().size())));
     }
 
     /** Returns the first leader epoch after a restore that loses records. The coordinator hears of neither step. */
     private int deleteAndRestore() {
-        useVersionWithoutLastUploads();
-        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        deleteWithoutLastUpload();
         submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
         return image.partition(FIRST).orElseThrow().leaderEpoch();
     }
@@ -144,6 +146,10 @@ final class RestoredOffsetsTest {
                 GroupRequest.CommitRules.ofKafka(0));
     }
 
+    private List<GroupOffsetsSummary> backedUp() {
+        return shard.offsetsPageForBackup("", Long.MAX_VALUE).groups();
+    }
+
     private GroupOffsetsSummary standing() {
         return shard.offsetSummaries(0).iterator().next();
     }
@@ -159,13 +165,7 @@ final class RestoredOffsetsTest {
         failOver();
 
         assertThat(standing().offsets()).isEmpty();
-        assertThat(shard.offsetSummariesForBackup()
-                        .iterator()
-                        .next()
-                        .offsets()
-                        .get(FIRST)
-                        .offset())
-                .isEqualTo(15);
+        assertThat(backedUp().getFirst().offsets().get(FIRST).offset()).isEqualTo(15);
     }
 
     @Test
@@ -190,7 +190,7 @@ final class RestoredOffsetsTest {
         assertThat(offset()).as("while its record may exist").isEqualTo(15);
         logStarts.refresh(_ -> Map.of(FIRST, 16L));
         decide(effects -> shard.tick(new GroupShard.Clocks(86_460_000, 86_460_000, true), effects));
-        assertThat(shard.offsetSummariesForBackup()).isEmpty();
+        assertThat(backedUp()).isEmpty();
     }
 
     @Test
@@ -311,10 +311,9 @@ final class RestoredOffsetsTest {
 
     @Test
     void anOffsetWhoseTransactionCommitsWhileItsTopicIsDeletedComesBack() {
-        useVersionWithoutLastUploads();
         ask(commit(5));
         ask(new GroupRequest.CommitInTransaction(commit(50), TRANSACTION));
-        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        deleteWithoutLastUpload();
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));
 
         ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true));
@@ -325,16 +324,19 @@ final class RestoredOffsetsTest {
     }
 
     @Test
-    void theTopicsThatAGroupWritesToLastAsLongAsItsOffsets() throws IOException {
-        ask(new GroupRequest.CommitInTransaction(commit(5), TRANSACTION));
-        ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true, Set.of(RESULTS)));
-        failOver();
-        assertThat(standing().outputs()).containsExactly(RESULTS);
-
-        ask(new GroupRequest.Delete("billing"));
+    void storedOutputTopicsLoadAndAreRemovedOnce() throws IOException {
         ask(commit(5));
+        log.add(GroupRecordCodec.encode(new GroupRecord.Outputs("billing", new TreeSet<>(Set.of(RESULTS)))));
         failOver();
-        assertThat(standing().outputs()).isEmpty();
+        int loadedCount = log.size();
+
+        decide(effects -> shard.tick(new GroupShard.Clocks(100_000, 100_000, true), effects));
+        decide(effects -> shard.tick(new GroupShard.Clocks(200_000, 200_000, true), effects));
+
+        assertThat(log).hasSize(loadedCount + 1);
+        assertThat(log.getLast().key()).isEqualTo(log.get(loadedCount - 1).key());
+        assertThat(log.getLast().value()).isEmpty();
+        assertThat(offset()).isEqualTo(5);
     }
 
     @Test

@@ -21,7 +21,6 @@ import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -39,16 +38,11 @@ final class ShareGroupTest {
 
     private final List<GroupRecord> log = new ArrayList<>();
     private final List<GroupEffect> effects = new ArrayList<>();
-    private Catalog catalog = new Catalog(Map.of("a", 1, "b", 1, "orders", 3), true);
+    private final Catalog catalog = new Catalog(Map.of("a", 1, "b", 1, "orders", 3));
     private GroupShard shard;
     private long nowMs;
 
-    private record Catalog(Map<String, Integer> partitionCounts, boolean isUpgraded)
-            implements GroupCoordinatorTopicView {
-        @Override
-        public boolean supports(Feature feature) {
-            return isUpgraded;
-        }
+    private record Catalog(Map<String, Integer> partitionCounts) implements GroupCoordinatorTopicView {
 
         @Override
         public List<String> names() {
@@ -126,7 +120,7 @@ final class ShareGroupTest {
     void aNewPartitionComesWithANewEpoch() {
         int epoch = ((Assigned) join("m1", "a")).memberEpoch();
 
-        shard.topicsChanged(new Catalog(Map.of("a", 2), true), clocks(), effects);
+        shard.topicsChanged(new Catalog(Map.of("a", 2)), clocks(), effects);
 
         Assigned after = (Assigned) heartbeat("m1", epoch);
         assertThat(after.memberEpoch()).isGreaterThan(epoch);
@@ -202,15 +196,6 @@ final class ShareGroupTest {
 
         nowMs += ShareGroup.LOCK_MS;
         assertThat(join("m1", "a")).isInstanceOf(Assigned.class);
-    }
-
-    @Test
-    void beforeTheUpgradeTheRefusalNamesTheCommand() {
-        catalog = new Catalog(Map.of("a", 1), false);
-        load();
-
-        assertThat(((Refused) join("m1", "a")).message()).contains("lograft metadata upgrade");
-        assertThat(log).isEmpty();
     }
 
     private static TopicId id(String topic) {

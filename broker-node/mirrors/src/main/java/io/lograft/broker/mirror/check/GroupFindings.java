@@ -5,7 +5,6 @@ import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.util.List;
@@ -88,13 +87,6 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
     }
 
     private Stream<ChangeOverFinding> ofQueues(List<String> queues) {
-        if (!topics.image().supports(Feature.STANDBY_MIRRORS)) {
-            return ChangeOverFinding.about(
-                    Kind.OFFSETS_NOT_COPIED,
-                    queues,
-                    "this metadata version copies no queues",
-                    "run: lograft metadata upgrade");
-        }
         return queues.stream()
                 .flatMap(
                         name ->

@@ -84,10 +84,10 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     }
 
     @Override
-    public void submit(List<MirrorChange> changes) {
+    public void submit(MirrorChange change) {
         waitsFor = "";
         statusBeforeLastChange = latestStatus;
-        attempt(() -> await(context.metadata().changeAll(changes)));
+        attempt(() -> await(context.metadata().change(change)));
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.lograft.broker.mirror.MirrorReversalPlan;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -161,7 +160,7 @@ final class CreateMirrorHandler {
     private void listGroups(Mirror mirror, SourceClusterClient source, SourceClusterMetadata view, Set<String> topics) {
         try {
             SortedMap<String, SourceClusterClient.GroupState> groups = MirrorOffsetSync.groups(mirror, source, view);
-            response.addAllNotes(MirrorOffsetSync.notesOn(context, groups));
+            response.addAllNotes(MirrorOffsetSync.notesOn(groups));
             response.addAllNotes(new MirrorNameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
             groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
@@ -178,11 +177,6 @@ final class CreateMirrorHandler {
         if (!request.getUsers()) {
             return request.getAcls() ? FollowedAccess.Scope.ACLS : FollowedAccess.Scope.NONE;
         }
-        if (!context.image().supports(Feature.STANDBY_MIRRORS)) {
-            throw new RequestFailedException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "copying users needs metadata version " + Feature.STANDBY_MIRRORS.version());
-        }
         return FollowedAccess.Scope.USERS;
     }
 
@@ -195,10 +189,6 @@ final class CreateMirrorHandler {
             response.addNotes(
                     "these entries do not come from the source, and stay. Remove those that were revoked there: "
                             + Amount.some(own));
-        }
-        if (request.getAcls() && !context.image().supports(Feature.STANDBY_MIRRORS)) {
-            response.addNotes(
-                    "below metadata version " + Feature.STANDBY_MIRRORS.version() + ", the ACLs are copied only once");
         }
     }
 
@@ -236,10 +226,8 @@ final class CreateMirrorHandler {
                     && whyRecopied(name, reverse).isEmpty()) {
                 checkReadOnly(name);
                 TopicLink link = TopicLink.of(reverse.topic(), mirror.name(), reverse.origin());
-                takeOvers.add(new MirrorChange.LinkExisting(
-                        context.image().supports(Feature.STANDBY_MIRRORS)
-                                ? link.with(link.findings().caughtUp(reverse.caughtUpAtMs()))
-                                : link));
+                takeOvers.add(
+                        new MirrorChange.LinkExisting(link.with(link.findings().caughtUp(reverse.caughtUpAtMs()))));
             }
         });
         // Once the mirror exists, it recreates the deleted topics, and a repeated request would see nothing to give up.
@@ -248,7 +236,7 @@ final class CreateMirrorHandler {
         copies.forEach(copy -> MirrorFailures.check(alterAccess.apply(copy.change())));
         await(context.metadata().change(new MirrorChange.Define(mirror)));
         await(context.metadata().changeAll(takeOvers));
-        if (access.scope() != FollowedAccess.Scope.NONE && context.image().supports(Feature.STANDBY_MIRRORS)) {
+        if (access.scope() != FollowedAccess.Scope.NONE) {
             await(context.metadata().change(new MirrorChange.FollowAccess(mirror, access.scope())));
             // The entries are here already, and this stores their fingerprints.
             await(context.metadata()

@@ -11,7 +11,6 @@ import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirroredAcls;
 import io.lograft.broker.mirror.PromotedTopicAcls;
 import io.lograft.broker.mirror.SourceClusterClient;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
@@ -111,7 +110,6 @@ record MirrorAclSync(
         ClusterImage image = context.image();
         PromotedTopicAcls promoted = PromotedTopicAcls.of(image, mirror.name());
         return stamped(
-                image,
                 promoted,
                 MirrorAclChangePlanner.changes(
                         mirror.name(), followed(image), entries, image.access().values(), promoted));
@@ -148,28 +146,19 @@ record MirrorAclSync(
         ClusterImage image = context.image();
         PromotedTopicAcls promoted = PromotedTopicAcls.of(image, mirror.name());
         return stamped(
-                image,
                 promoted,
                 MirrorAclChangePlanner.restrictions(
-                        mirror.name(),
-                        followed(image),
-                        entries,
-                        image.access().values(),
-                        promoted,
-                        image.metadataVersion()));
+                        mirror.name(), followed(image), entries, image.access().values(), promoted));
     }
 
     private FollowedAccess followed(ClusterImage image) {
         return image.mirrors().progress(mirror.name()).access().withScope(scope);
     }
 
-    private List<MirrorChange.CopyAccess> stamped(
-            ClusterImage image, PromotedTopicAcls promoted, List<MirrorChange.CopyAccess> changes) {
+    private List<MirrorChange.CopyAccess> stamped(PromotedTopicAcls promoted, List<MirrorChange.CopyAccess> changes) {
         return changes.stream()
-                .map(change -> image.supports(Feature.MIRROR_OWNERSHIP)
-                        ? change.plannedAt(
-                                context.clock().wallMs(), promoted.promoted().size())
-                        : change)
+                .map(change -> change.plannedAt(
+                        context.clock().wallMs(), promoted.promoted().size()))
                 .toList();
     }
 }

@@ -203,18 +203,13 @@ final class MirrorChangeOverService {
         return response.build();
     }
 
-    private List<String> notesOnOffsets(UpkeepStatus syncStatus) {
-        List<String> notes = new ArrayList<>();
-        if (syncStatus.hasOffsetsAgeMs() && syncStatus.getGroupCount() > 0) {
-            notes.add("the offsets of " + Amount.of(syncStatus.getGroupCount(), "group") + " are from "
-                    + Amount.ofSeconds(syncStatus.getOffsetsAgeMs() / 1_000)
-                    + " ago, so consumers read again what they have read since");
+    private static List<String> notesOnOffsets(UpkeepStatus syncStatus) {
+        if (!syncStatus.hasOffsetsAgeMs() || syncStatus.getGroupCount() == 0) {
+            return List.of();
         }
-        if (!context.image().supports(Feature.MIRROR_PROGRESS)) {
-            // Only the memory of the broker that copies the offsets knows the groups at risk.
-            notes.addAll(syncStatus.getNotesList());
-        }
-        return notes;
+        return List.of("the offsets of " + Amount.of(syncStatus.getGroupCount(), "group") + " are from "
+                + Amount.ofSeconds(syncStatus.getOffsetsAgeMs() / 1_000)
+                + " ago, so consumers read again what they have read since");
     }
 
     /**

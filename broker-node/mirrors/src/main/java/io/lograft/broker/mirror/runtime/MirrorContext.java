@@ -2,9 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
@@ -53,12 +51,7 @@ public record MirrorContext(
 
     /** Returns for how long a hold may delay a deletion, or 0 if there are no holds. */
     long deletionDelayMs() {
-        return image().supports(Feature.MIRROR_HOLDS) ? settings.deletionDelay().toMillis() : 0;
-    }
-
-    /** Returns the leader epoch for commits. The source's means nothing here, and Kafka's consumers would wait for it. */
-    int commitEpoch() {
-        return image().supports(Feature.MIRROR_HOLDS) ? CommittedOffset.MIRRORED : -1;
+        return settings.deletionDelay().toMillis();
     }
 
     /** A loop that is not started yet, with a connection of its own to the mirror's source. */

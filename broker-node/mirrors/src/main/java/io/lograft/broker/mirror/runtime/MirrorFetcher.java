@@ -10,7 +10,6 @@ import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.MirrorPartitionEvent;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -340,7 +339,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
 
     /** Stores when the compacted copies had everything, so that their next leaders notice missed tombstones too. */
     private void storeTimes() {
-        if (nowMs() < storeTimesAtMs || !context.image().supports(Feature.STANDBY_MIRRORS)) {
+        if (nowMs() < storeTimesAtMs) {
             return;
         }
         Map<TopicId, SortedMap<Integer, Long>> times = new TreeMap<>();

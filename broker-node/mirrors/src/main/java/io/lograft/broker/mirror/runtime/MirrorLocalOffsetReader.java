@@ -10,7 +10,6 @@ import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Offset;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient.ListedGroups;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -108,9 +107,7 @@ final class MirrorLocalOffsetReader {
                 .distinct()
                 .map(leader -> context.peers().groups(new BrokerId(leader)))
                 .toList()));
-        // A broker of an older version does not say what it has listed.
-        boolean areAllListed =
-                !image.supports(Feature.MIRROR_HOLDS) || shards.stream().allMatch(shard -> isListed(shard, listed));
+        boolean areAllListed = shards.stream().allMatch(shard -> isListed(shard, listed));
         if (!areAllListed || !epochs(shards(context.image())).equals(epochs(shards))) {
             throw noCoordinator();
         }
@@ -141,7 +138,6 @@ final class MirrorLocalOffsetReader {
         if (group.isQueue()) {
             return startsOf(group, Set.copyOf(await(context.peers().queueTopics(group.name()))));
         }
-        boolean hasMarks = image.supports(Feature.MIRROR_HOLDS);
         var committed = await(context.peers().committed(group.name()));
         return committed.keySet().stream()
                 .filter(id -> partitions.containsKey(id) && committed.get(id).offset() >= 0)
@@ -151,7 +147,7 @@ final class MirrorLocalOffsetReader {
                         partitions.get(id),
                         committed.get(id).offset(),
                         0,
-                        hasMarks && !committed.get(id).isMirrored()))
+                        !committed.get(id).isMirrored()))
                 .toList();
     }
 

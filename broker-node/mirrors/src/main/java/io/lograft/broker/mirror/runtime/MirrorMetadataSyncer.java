@@ -10,7 +10,6 @@ import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.control.MirrorOwnership;
@@ -311,9 +310,7 @@ final class MirrorMetadataSyncer {
     }
 
     private void store(SortedMap<String, List<String>> atRisk) {
-        ClusterImage image = context.image();
-        if (image.supports(Feature.MIRROR_PROGRESS)
-                && !image.mirrors().progress(mirror.name()).groupsAtRisk().equals(atRisk)) {
+        if (!context.image().mirrors().progress(mirror.name()).groupsAtRisk().equals(atRisk)) {
             await(context.metadata().change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk)));
         }
     }

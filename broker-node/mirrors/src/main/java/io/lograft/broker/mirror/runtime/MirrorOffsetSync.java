@@ -22,7 +22,6 @@ import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -118,26 +117,15 @@ final class MirrorOffsetSync {
     }
 
     /** Sentences about the groups that cannot be copied. */
-    static List<String> notesOn(MirrorContext context, SortedMap<String, GroupState> groups) {
-        List<String> notes = new ArrayList<>();
-        // A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work.
-        names(groups, GroupState.Kind.QUEUE)
-                .filter(queues -> !context.image().supports(Feature.STANDBY_MIRRORS))
-                .ifPresent(queues -> notes.add("the source's queues (share groups) are not copied: " + queues
-                        + ". That needs metadata version " + Feature.STANDBY_MIRRORS.version()));
-        names(groups, GroupState.Kind.FORBIDDEN)
-                .ifPresent(forbidden -> notes.add(
-                        "offsets are not copied for groups that the mirror's user may not describe at the source: "
-                                + forbidden));
-        return notes;
-    }
-
-    private static Optional<String> names(SortedMap<String, GroupState> groups, GroupState.Kind kind) {
-        List<String> names = groups.keySet().stream()
-                .filter(name -> groups.get(name).kind() == kind)
+    static List<String> notesOn(SortedMap<String, GroupState> groups) {
+        List<String> forbidden = groups.keySet().stream()
+                .filter(name -> groups.get(name).kind() == GroupState.Kind.FORBIDDEN)
                 .map(TopicNameAndConfigValidator::abbreviate)
                 .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(Amount.some(names));
+        return forbidden.isEmpty()
+                ? List.of()
+                : List.of("offsets are not copied for groups that the mirror's user may not describe at the source: "
+                        + Amount.some(forbidden));
     }
 
     /**
@@ -156,7 +144,7 @@ final class MirrorOffsetSync {
                 throw MirrorFailures.ofSource("topic " + name + " was just recreated at the source");
             }
         });
-        notesOnSource = notesOn(context, groups);
+        notesOnSource = notesOn(groups);
         barrier.add(new Snapshot(startMs, groups, starts.offsets(), ends.offsets(), ends.topicIds()));
     }
 
@@ -203,9 +191,6 @@ final class MirrorOffsetSync {
         MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
         // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
         MirrorOffsetBarrier.Copies copies = copy == MirrorOffsetSyncPhase.LAST ? reported.withoutGaps() : reported;
-        if (image.supports(Feature.MIRROR_HOLDS)) {
-            policy.useMarks();
-        }
         policy.useTopics(image.mirrors().linksOf(mirror.name()).stream()
                 .collect(Collectors.toMap(
                         link -> image.topic(link.topic()).orElseThrow().name(), TopicLink::topic)));
@@ -213,9 +198,7 @@ final class MirrorOffsetSync {
         List<TopicPartition> behind =
                 barrier.waiting().map(snapshot -> snapshot.behind(copies)).orElse(List.of());
         List<String> notes = new ArrayList<>(notesOnSource);
-        SortedMap<String, MirroredQueueSyncPlan> queues = context.image().supports(Feature.STANDBY_MIRRORS)
-                ? MirroredQueueSyncPlan.all(image, barrier, copies)
-                : new TreeMap<>();
+        SortedMap<String, MirroredQueueSyncPlan> queues = MirroredQueueSyncPlan.all(image, barrier, copies);
         SortedMap<String, Runnable> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
         Set<String> keptOwn = new HashSet<>();
@@ -304,12 +287,7 @@ final class MirrorOffsetSync {
         copy.requireAllowed(offsets.keySet(), context.image());
         if (!offsets.isEmpty()) {
             // The coordinator decides again, because a consumer may commit meanwhile.
-            boolean areAllMarked =
-                    commits.keySet().stream().map(here::get).allMatch(local -> local == null || local.isMirrored());
-            int epoch = areAllMarked && image.supports(Feature.MIRROR_OWNERSHIP)
-                    ? CommittedOffset.MIRRORED_UNLESS_OWN
-                    : context.commitEpoch();
-            await(context.peers().commit(group, offsets, epoch));
+            await(context.peers().commit(group, offsets, CommittedOffset.MIRRORED_UNLESS_OWN));
         }
         policy.done(group, due, nowMs());
     }

@@ -4,6 +4,7 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorLocalOffsets.Group;
 import io.lograft.broker.mirror.MirrorReversalPlan;
@@ -99,6 +100,6 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
         }
         Map<PartitionId, Position> positions = new LinkedHashMap<>();
         offsets.forEach((partition, offset) -> positions.put(partition, new Position(offset, "")));
-        await(context.peers().commit(group.name(), positions, context.commitEpoch()));
+        await(context.peers().commit(group.name(), positions, CommittedOffset.MIRRORED));
     }
 }

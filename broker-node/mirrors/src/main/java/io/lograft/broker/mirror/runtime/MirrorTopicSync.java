@@ -10,7 +10,6 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.broker.service.NewTopicReplicaGuard;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
@@ -248,9 +247,7 @@ final class MirrorTopicSync {
                             false))));
         } else if (plan instanceof MirrorTopicPlan.Follow follow) {
             follow.change()
-                    .map(change -> context.image().supports(Feature.MIRROR_OWNERSHIP)
-                            ? new MetadataCommand.AlterMirror(new MirrorChange.Configure(change))
-                            : change)
+                    .map(change -> new MetadataCommand.AlterMirror(new MirrorChange.Configure(change)))
                     .ifPresent(commands::add);
             if (follow.lacksPartitions()) {
                 commands.add(new MetadataCommand.AlterMirror(new MirrorChange.Grow(new MetadataCommand.AddPartitions(
@@ -268,9 +265,8 @@ final class MirrorTopicSync {
         List<OffsetGaps> wanted = gaps.get(name);
         return context.image()
                 .topic(name)
-                .filter(topic -> context.image().supports(Feature.STANDBY_MIRRORS)
-                        && !wanted.isEmpty()
-                        && !wanted.equals(topic.growth().offsetGaps()))
+                .filter(topic ->
+                        !wanted.isEmpty() && !wanted.equals(topic.growth().offsetGaps()))
                 .map(topic -> new MetadataCommand.AlterMirror(new MirrorChange.CopyGaps(topic.id(), wanted)));
     }
 

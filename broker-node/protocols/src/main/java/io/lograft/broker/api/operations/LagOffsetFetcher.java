@@ -8,7 +8,6 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
-import io.lograft.proto.v1.IsolationLevel;
 import io.lograft.proto.v1.ListOffsetsRequest;
 import io.lograft.proto.v1.ListOffsetsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
@@ -40,26 +39,14 @@ public record LagOffsetFetcher(ClusterState state, LocalPartitionOffsetLookup lo
 
     @Override
     public Map<PartitionId, GroupLagCalculator.Ends> ends(Set<PartitionId> partitions) {
-        return ends(
-                partitions,
-                end -> new GroupLagCalculator.Ends(end.getOffset(), end.getOffset() + end.getHeldCount()),
-                LagOffsetFetcher::query);
-    }
-
-    /**
-     * Returns the high watermarks, which include open transactions. The queries carry the leader epochs that this
-     * broker knows, so no result comes from a partition whose restore it has missed.
-     */
-    public Map<PartitionId, Long> highWatermarks(Set<PartitionId> partitions) {
-        ClusterImage image = state.image();
-        return ends(
-                partitions,
-                OffsetAnswer::getOffset,
-                partition -> query(partition)
-                        .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED)
-                        .setCurrentLeaderEpoch(image.partition(partition)
-                                .map(PartitionImage::leaderEpoch)
-                                .orElse(0)));
+        Map<PartitionId, GroupLagCalculator.Ends> ends = new HashMap<>();
+        queryLeaders(
+                        partitions,
+                        partition -> partition,
+                        partition -> query(partition).setLatest(true).build())
+                .forEach((partition, end) -> ends.put(
+                        partition, new GroupLagCalculator.Ends(end.getOffset(), end.getOffset() + end.getHeldCount())));
+        return ends;
     }
 
     /** Returns the log start offsets of the partitions whose leaders have answered. */
@@ -71,19 +58,6 @@ public record LagOffsetFetcher(ClusterState state, LocalPartitionOffsetLookup lo
                         partition -> query(partition).setEarliest(true).build())
                 .forEach((partition, response) -> starts.put(partition, response.getOffset()));
         return starts;
-    }
-
-    private <T> Map<PartitionId, T> ends(
-            Set<PartitionId> partitions,
-            Function<OffsetAnswer, T> valueOf,
-            Function<PartitionId, OffsetQuery.Builder> queryOf) {
-        Map<PartitionId, T> ends = new HashMap<>();
-        queryLeaders(
-                        partitions,
-                        partition -> partition,
-                        partition -> queryOf.apply(partition).setLatest(true).build())
-                .forEach((partition, response) -> ends.put(partition, valueOf.apply(response)));
-        return ends;
     }
 
     @Override

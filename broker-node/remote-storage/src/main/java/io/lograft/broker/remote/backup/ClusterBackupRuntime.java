@@ -1,7 +1,5 @@
 package io.lograft.broker.remote.backup;
 
-import java.util.stream.LongStream;
-
 /**
  * Runs the backups of the cluster metadata and of the group and queue offsets (restore points). They are written only
  * while this broker is the one that does the cluster-wide tasks. Owned by: the loop of {@code BackupContext}, except
@@ -18,7 +16,6 @@ public final class ClusterBackupRuntime {
     public record Recency(long metadataSavedMs, long offsetsSavedMs, long overdueMs) {}
 
     private final BackupContext context;
-    private final BackupFreshness legacy;
 
     private final MetadataBackupWriter metadata;
     private final RestorePointWriter points;
@@ -28,15 +25,9 @@ public final class ClusterBackupRuntime {
 
     private volatile Recency recency = new Recency(0, 0, 0);
 
-    /**
-     * Creates the backups, which run from {@link #start} on.
-     *
-     * @param legacy the backups of offsets that a cluster writes until it supports restore points
-     */
-    public ClusterBackupRuntime(
-            BackupContext context, RestorePointWriter.PointSources sources, BackupFreshness legacy, long intervalMs) {
+    /** Creates the backups, which run from {@link #start} on. */
+    public ClusterBackupRuntime(BackupContext context, RestorePointWriter.PointSources sources, long intervalMs) {
         this.context = context;
-        this.legacy = legacy;
         this.metadata = new MetadataBackupWriter(context);
         this.points = new RestorePointWriter(context, sources, metadata, intervalMs);
     }
@@ -55,10 +46,7 @@ public final class ClusterBackupRuntime {
     public Recency recency() {
         Recency others = recency;
         RestorePointWriter.PointStatus point = points.status();
-        return new Recency(
-                others.metadataSavedMs(),
-                Math.max(others.offsetsSavedMs(), point.timeMs()),
-                Math.max(others.overdueMs(), point.delayMs()));
+        return new Recency(others.metadataSavedMs(), point.timeMs(), Math.max(others.overdueMs(), point.delayMs()));
     }
 
     private void publishRecency() {
@@ -66,9 +54,6 @@ public final class ClusterBackupRuntime {
         boolean isRestoring = context.image().get().remote().isBeingRestored();
         restoringSinceMs = isRestoring ? Math.min(restoringSinceMs, nowMs) : Long.MAX_VALUE;
         recency = new Recency(
-                metadata.savedMs(),
-                legacy.savedMs(),
-                LongStream.of(metadata.overdueMs(), legacy.overdueMs())
-                        .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
+                metadata.savedMs(), 0, Math.max(metadata.overdueMs(), isRestoring ? nowMs - restoringSinceMs : 0));
     }
 }

@@ -15,7 +15,6 @@ import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.store.SpillBuffer;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -178,11 +177,6 @@ public final class RestorePointWriter implements ClusterTask {
     @Override
     public Schedule schedule() {
         return Schedule.everyTick(TICK_MS);
-    }
-
-    @Override
-    public boolean isEnabled(ClusterImage image) {
-        return image.supports(Feature.RESTORE_POINTS);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Deletion;
 import io.lograft.model.FutureErrors;
@@ -53,7 +52,7 @@ public final class RotatingBackupWriter {
 
     /** Returns true if backups may be written. A half-restored cluster would only be a second, useless one to restore from. */
     public static boolean isAllowedIn(ClusterImage image) {
-        return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
+        return !image.remote().isBeingRestored();
     }
 
     /** Returns how long a known change has been waiting to be backed up, or 0 if there is none. */

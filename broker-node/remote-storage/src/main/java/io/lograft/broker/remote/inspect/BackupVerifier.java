@@ -7,7 +7,6 @@ import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.StorageProblem;
 import java.util.List;
@@ -23,8 +22,7 @@ record BackupVerifier(BucketVerificationCallState step, ClusterImage image) {
     void run() throws ObjectStoreException {
         boolean hasMetadata = check(BackupObjectKeys.METADATA, MetadataBackupWriter::decode);
         check(BackupObjectKeys.SCHEMAS, SchemaRegistryBackupFile::decode);
-        boolean hasPoint =
-                image.supports(Feature.RESTORE_POINTS) && check(BackupObjectKeys.POINTS, RestorePoint::decode);
+        boolean hasPoint = check(BackupObjectKeys.POINTS, RestorePoint::decode);
         if (!hasPoint) {
             check(BackupObjectKeys.GROUPS, LegacyOffsetBackup::decode);
             check(BackupObjectKeys.QUEUES, LegacyOffsetBackup::decode);

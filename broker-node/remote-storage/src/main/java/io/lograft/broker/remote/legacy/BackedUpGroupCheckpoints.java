@@ -5,9 +5,7 @@ import io.lograft.broker.remote.format.RemoteFileEnvelope;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +35,6 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
             List<BackedUpGroupOffset> offsets,
             SortedMap<PartitionId, Long> ends,
             SortedMap<PartitionId, Integer> leaderEpochs) {
-        /** The checkpoint of a stage that has not read or written anything. */
-        public static final Checkpoint START =
-                new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
 
         /**
          * Returns whether the selected output topics have uploaded everything that the group wrote for the input below
@@ -90,16 +85,6 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
             }
         }
         return List.copyOf(lowest.values());
-    }
-
-    void write(DataOutputStream whole) throws IOException {
-        RemoteFileEnvelope.writeText(whole, group);
-        RemoteFileEnvelope.writeList(whole, outputs, (topic, out) -> out.write(topic.toBytes()));
-        RemoteFileEnvelope.writeList(whole, checkpoints, (checkpoint, out) -> {
-            RemoteFileEnvelope.writeList(out, checkpoint.offsets, BackedUpGroupOffset::write);
-            RemoteFileEnvelope.writeEnds(out, checkpoint.ends);
-            LegacyOffsetBackup.writeEpochs(out, checkpoint.leaderEpochs);
-        });
     }
 
     static BackedUpGroupCheckpoints read(DataInputStream whole) throws IOException {

@@ -3,9 +3,9 @@ package io.lograft.broker.remote.legacy;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RemoteFileEnvelope;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,19 +26,12 @@ public record LegacyOffsetBackup(
         List<BackedUpGroupOffset> offsets,
         Optional<List<BackedUpGroupCheckpoints>> stages,
         SortedMap<PartitionId, Integer> leaderEpochs) {
-    public LegacyOffsetBackup(List<BackedUpGroupOffset> offsets, Optional<List<BackedUpGroupCheckpoints>> stages) {
-        this(offsets, stages, new TreeMap<>());
-    }
+    /** The last metadata version that has no restore points. */
+    private static final int LAST_METADATA_VERSION = 6;
 
-    /** Readers of version 0.3.0 stop after the offsets, and so ignore the rest. */
-    public byte[] encode() {
-        return RemoteFileEnvelope.OFFSETS.seal(whole -> {
-            RemoteFileEnvelope.writeList(whole, offsets, BackedUpGroupOffset::write);
-            if (stages.isPresent()) {
-                RemoteFileEnvelope.writeList(whole, stages.get(), BackedUpGroupCheckpoints::write);
-                writeEpochs(whole, leaderEpochs);
-            }
-        });
+    /** Returns true if the offsets that belong to this backup of the metadata are in this format, and not in a restore point. */
+    public static boolean belongsTo(ClusterImage saved) {
+        return saved.metadataVersion() <= LAST_METADATA_VERSION;
     }
 
     /** Decodes a backup. The key is used only in error messages. */
@@ -52,13 +45,6 @@ public record LegacyOffsetBackup(
                                 ? Optional.empty()
                                 : Optional.of(RemoteFileEnvelope.readList(in, BackedUpGroupCheckpoints::read)),
                         in.available() == 0 ? new TreeMap<>() : readEpochs(in)));
-    }
-
-    static void writeEpochs(DataOutputStream whole, SortedMap<PartitionId, Integer> epochs) throws IOException {
-        RemoteFileEnvelope.writeList(whole, epochs.entrySet(), (epoch, out) -> {
-            RemoteFileEnvelope.writePartition(out, epoch.getKey());
-            out.writeInt(epoch.getValue());
-        });
     }
 
     static SortedMap<PartitionId, Integer> readEpochs(DataInputStream in) throws IOException {

@@ -5,7 +5,6 @@ import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.RestorePointBlockedReason.Cause;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -264,12 +263,8 @@ public final class RestorePointBuilder {
             open.put(response.partition(), Cause.TRANSACTION);
             return;
         }
-        // A coordinator of an earlier version sends all groups, also if its predecessor has sent a page.
-        String from = nextGroups.getOrDefault(response.partition(), "");
-        List<BackedUpGroupOffset> page = response.positions().stream()
-                .filter(position -> position.group().compareTo(from) >= 0)
-                .sorted(ORDER)
-                .toList();
+        List<BackedUpGroupOffset> page =
+                response.positions().stream().sorted(ORDER).toList();
         groups.add(page);
         untaken.addAll(page);
         response.nextGroup().ifPresent(next -> {
@@ -348,15 +343,13 @@ public final class RestorePointBuilder {
 
     private SortedMap<PartitionId, Long> starts() {
         SortedMap<PartitionId, Long> starts = new TreeMap<>();
-        if (firstImage.supports(Feature.RESTORE_HOLDS)) {
-            // A partition whose first upload came later has a known start only if that is still 0.
-            ends.keySet().stream()
-                    .filter(id -> image.remote().log(id).extent().startOffset() == 0)
-                    .forEach(id -> starts.put(id, 0L));
-            firstImage.remote().logs().stream()
-                    .filter(log -> log.extent().endOffset() > 0)
-                    .forEach(log -> starts.put(log.id(), log.extent().startOffset()));
-        }
+        // A partition whose first upload came later has a known start only if that is still 0.
+        ends.keySet().stream()
+                .filter(id -> image.remote().log(id).extent().startOffset() == 0)
+                .forEach(id -> starts.put(id, 0L));
+        firstImage.remote().logs().stream()
+                .filter(log -> log.extent().endOffset() > 0)
+                .forEach(log -> starts.put(log.id(), log.extent().startOffset()));
         return starts;
     }
 

@@ -12,7 +12,6 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -246,9 +245,8 @@ public final class BucketLease {
 
         @Override
         public boolean isEnabled(ClusterImage image) {
-            return image.supports(Feature.BUCKET_LEASE)
-                    && (!image.remote().logs().isEmpty()
-                            || image.remote().copyRestore().number() > 0);
+            return !image.remote().logs().isEmpty()
+                    || image.remote().copyRestore().number() > 0;
         }
 
         @Override

@@ -44,8 +44,7 @@ public final class ClusterRestore {
      */
     public interface Schemas {
         /**
-         * Restores the schemas, and then makes the next schema id jump {@code jumpCount} times, which is 0 before
-         * metadata version 7.
+         * Restores the schemas, and then makes the next schema id jump {@code jumpCount} times.
          */
         CompletableFuture<Void> put(SchemaRegistryBackupFile backup, int jumpCount);
     }

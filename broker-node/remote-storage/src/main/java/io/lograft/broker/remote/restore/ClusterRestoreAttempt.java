@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * One attempt to restore a cluster from a backup. {@link #execute} has its steps. Finished steps show in the metadata and
  * at the coordinators, so any broker can resume an interrupted restore with a new attempt. Owned by: its task.
  *
- * <p>From metadata version 7 on, the source's restore point and schemas count for the restored cluster until it has
+ * <p>The source's restore point and schemas count for the restored cluster until it has
  * saved its own.
  */
 final class ClusterRestoreAttempt {
@@ -147,25 +147,19 @@ final class ClusterRestoreAttempt {
 
     /** This comes before the other steps, because {@link RestoreVerificationTask} looks only once after the restore. */
     private void scheduleVerification() {
-        if (unverifiedCount > 0 && image().supports(Feature.RESTORE_VERIFICATION)) {
+        if (unverifiedCount > 0) {
             RestoreVerificationProgress.START.save(context.bucket().store(), image().clusterId());
         }
     }
 
     private Optional<String> verificationNote() {
-        if (unverifiedCount == 0) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                image().supports(Feature.RESTORE_VERIFICATION)
-                        ? RestoreReport.ofVerifiedLater(unverifiedCount)
-                        : RestoreReport.ofUnverified(unverifiedCount));
+        return unverifiedCount == 0 ? Optional.empty() : Optional.of(RestoreReport.ofVerifiedLater(unverifiedCount));
     }
 
-    /** Returns how many times offsets and schema ids jump ahead, so that none is reused. It is 0 if they cannot jump. */
+    /** Returns how many times offsets and schema ids jump ahead, so that none is reused. It is 0 after the restore. */
     private int claimJumpCount() {
         RestoreNumberAllocator numbers = new RestoreNumberAllocator(context.bucket());
-        return image().supports(Feature.OFFSET_JUMPS) && isUnfinished()
+        return isUnfinished()
                 ? numbers.claim(image().clusterId(), backup.lastKnownRestore())
                         + numbers.copyRestoreJumpsAfter(backup.image())
                 : 0;
@@ -250,8 +244,7 @@ final class ClusterRestoreAttempt {
         ToLongFunction<PartitionId> reached = backup.reachedOffsets();
         return topics.stream()
                 .filter(topic -> RestoreMetadataCommandHandler.isNew(image, topic.id()))
-                .map(topic -> topic.resumedAt(
-                        image.supports(Feature.RESTORE_HOLDS) && !topic.logs().isEmpty() ? wallMs : 0))
+                .map(topic -> topic.resumedAt(topic.logs().isEmpty() ? 0 : wallMs))
                 .map(shape -> jumpCount == 0 ? shape : OffsetGapPlanner.afterUploads(image, shape, reached, jumpCount))
                 .toList();
     }

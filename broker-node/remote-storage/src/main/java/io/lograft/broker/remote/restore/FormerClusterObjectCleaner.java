@@ -12,9 +12,9 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -116,7 +116,7 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
                 .content()
                 .map(MetadataBackup::image)
                 .filter(saved -> !saved.remote().takenOver().isEmpty())
-                .filter(saved -> !saved.supports(Feature.RESTORE_POINTS)
+                .filter(saved -> LegacyOffsetBackup.belongsTo(saved)
                         || LoadedClusterBackup.pointOf(context.bucket(), saved)
                                 .content()
                                 .isPresent())

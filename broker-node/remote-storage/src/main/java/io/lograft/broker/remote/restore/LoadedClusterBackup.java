@@ -8,8 +8,8 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupSet;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.PartitionId;
@@ -91,7 +91,7 @@ record LoadedClusterBackup(
         boolean hasNone = found.content().isEmpty() && found.notes().isEmpty();
         return image.remote()
                 .origin()
-                .filter(origin -> hasNone && image.supports(Feature.RESTORE_POINTS))
+                .filter(origin -> hasNone && !LegacyOffsetBackup.belongsTo(image))
                 .flatMap(origin -> metadataOf(bucket, origin.source()).content())
                 .map(former -> ownOrInherited(bucket, former.image(), newest))
                 .orElseGet(() -> new Owned<>(image.clusterId(), found));
@@ -99,7 +99,7 @@ record LoadedClusterBackup(
 
     /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
     static NewestBackup<RestorePoint> pointOf(RestoreBucketLister bucket, ClusterImage image) {
-        return !image.supports(Feature.RESTORE_POINTS)
+        return LegacyOffsetBackup.belongsTo(image)
                 ? new NewestBackup<>(Optional.empty(), 0, List.of())
                 : await(NewestBackup.in(
                         bucket.store(), BackupObjectKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode));

@@ -6,7 +6,6 @@ import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -33,6 +32,8 @@ import java.util.TreeSet;
  * @param notes sentences for the operator
  */
 public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<String> notes) {
+    /** The metadata version from which a backup can hold manifest pointers. */
+    private static final int FIRST_VERSION_WITH_UPLOADS = 5;
 
     /** Returns true if this metadata image shows that the cluster has used remote storage, or was about to. */
     public static boolean isNeeded(ClusterImage old) {
@@ -63,11 +64,11 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
         List<RestorableRemoteLog> found =
                 logs.stream().flatMap(Optional::stream).toList();
         // The cluster was upgraded after the backup, or it could not have uploaded.
-        ClusterImage upgraded = found.isEmpty() || old.supports(Feature.REMOTE_STORAGE)
+        ClusterImage upgraded = found.isEmpty() || old.metadataVersion() >= FIRST_VERSION_WITH_UPLOADS
                 ? old
                 : old.apply(
                         old.index() + 1,
-                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.REMOTE_STORAGE.version())));
+                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), FIRST_VERSION_WITH_UPLOADS)));
         Set<String> notes = new TreeSet<>();
         noteOnNewerBackup(old, bucket).ifPresent(notes::add);
         int unverifiedCount = RestorableRemoteLog.unverifiedCount(found);

@@ -68,10 +68,6 @@ final class RestoreReport {
             report.addAllNotes(
                     StreamsChangelogs.notes(changelogs, offsets.groups().keySet()));
         }
-        if (!image.supports(Feature.OFFSET_JUMPS)) {
-            report.addNotes("at this cluster's metadata version, lost offsets and schema ids are used again;"
-                    + " run \"lograft metadata upgrade\" before the restore to make them jump");
-        }
         int liveCount = TopicPlacement.candidates(image).size();
         List<String> reduced = new ArrayList<>();
         for (ClusterRestorePlan.PlannedTopic topic : plan.topics()) {

@@ -11,7 +11,6 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -70,8 +69,7 @@ public final class RestoreVerificationTask implements ClusterTask {
 
     @Override
     public boolean isEnabled(ClusterImage image) {
-        return image.supports(Feature.RESTORE_VERIFICATION)
-                && image.remote().origin().filter(OriginRecord::isComplete).isPresent();
+        return image.remote().origin().filter(OriginRecord::isComplete).isPresent();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.legacy.RestoreOutputLossAnalyzer;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.service.MetadataCommandSubmitter;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -79,7 +78,7 @@ public final class TopicRestore {
                 chosen,
                 context.random().getAsLong(),
                 keepsName ? "" : newName,
-                !before.supports(Feature.RESTORE_EPOCHS) ? 0 : context.clock().wallMs());
+                context.clock().wallMs());
         context.submit(new MetadataCommand.RestoreFromStorage(step));
         return report(chosen, name, before);
     }
@@ -116,7 +115,7 @@ public final class TopicRestore {
         image.earliestReset(context.clock().wallMs())
                 .filter(period -> period.covers(topic.name()))
                 .ifPresent(period -> report.addNotes(period.note()));
-        if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
+        if (topic.restoredMs() == 0) {
             return report.setIsComplete(true).build();
         }
         image.remote().origin().ifPresent(origin -> report.addAllNotes(restoreInheritedOffsets(id, origin.source())));

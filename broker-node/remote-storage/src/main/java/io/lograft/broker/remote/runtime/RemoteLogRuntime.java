@@ -21,7 +21,6 @@ import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -156,9 +155,7 @@ final class RemoteLogRuntime {
                             BackedUpRetentionSettings.withDefaults(topic.ownSettings(), log.cleanup())),
                     context.loop().clock().wallMs(),
                     deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
-                            .isPresent(),
-                    image.supports(Feature.NESTED_PAGES),
-                    image.supports(Feature.CONCURRENT_UPLOADS)));
+                            .isPresent()));
             core.expiredBelow()
                     .ifPresent(offset -> partition
                             .replica()
@@ -225,10 +222,7 @@ final class RemoteLogRuntime {
             case RemoteLogEffect.FindFirstObject find ->
                 manifests.supply(() -> new RemoteLogEvent.FirstObjectFound(findFirstObject(find)));
             case RemoteLogEffect.Upload upload -> upload(upload);
-            case RemoteLogEffect.FindOverdue find ->
-                context.image().get().supports(Feature.TRIMMED_OBJECTS)
-                        ? uploads.add(find)
-                        : CompletableFuture.completedFuture(new RemoteLogEvent.OverdueFound(0));
+            case RemoteLogEffect.FindOverdue find -> uploads.add(find);
             case RemoteLogEffect.Trim trim -> uploads.add(trim);
             case RemoteLogEffect.StoreManifest store -> manifests.supply(() -> storeManifest(store));
             case RemoteLogEffect.Commit commit ->

@@ -24,10 +24,8 @@ import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -278,17 +276,6 @@ final class LostClusterTest {
         assertThat(topic.flushMode()).isEqualTo(FlushMode.QUORUM);
         assertThat(topic.partitions().getFirst().commitMode()).isEqualTo(FlushMode.COMMIT);
         assertThat(second.readFrom(FLOOR)).isEqualTo(range(FLOOR, FLOOR + 3));
-    }
-
-    @Test
-    void aTopicThatInheritedFlushModeQuorumNeedsItsMetadataVersion() {
-        var topic =
-                new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.QUORUM, new TreeMap<>(), false);
-        var shape = new MetadataRecord.DeletedTopicRecord(topic, 1, 3, 0, false, 2);
-
-        assertThat(List.of(new RestoreStep.Create(shape, 0), new RestoreStep.Adopt(List.of(), List.of(shape))))
-                .extracting(step -> new MetadataCommand.RestoreFromStorage(step).neededVersion())
-                .containsOnly(Feature.QUORUM_FLUSH.version());
     }
 
     @Test
@@ -640,17 +627,6 @@ final class LostClusterTest {
     }
 
     @Test
-    void aClusterWithOlderBrokersGetsNoPageOfPages() {
-        second.apply(List.of(new MetadataRecord.ClusterRecord("second", Feature.NESTED_PAGES.version() - 1)));
-
-        assertThat(restoreWithManyPages()).isNotEmpty();
-        assertThat(second.downloads()
-                        .nestedPages(second.pointer().manifestKey())
-                        .join())
-                .isEmpty();
-    }
-
-    @Test
     void aLostPageKeepsOnlyItsOwnKeysFromTheCleanupAfterATakeOver() {
         RemoteObject page = restoreWithManyPages().getFirst();
         String unnamed = new RemoteObjectKeys(RemoteObjectKeys.ofPartition("cluster", ORDERS), 0)
@@ -759,8 +735,7 @@ final class LostClusterTest {
 
     @Test
     void theBackupsOfAnUnfinishedRestoreAreBehind() {
-        ClusterBackupRuntime backups = RestoreRig.backUpAtVersion6(
-                second, List::of, partitions -> CompletableFuture.completedFuture(Map.of()));
+        ClusterBackupRuntime backups = RestoreRig.startBackups(second);
         second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)));
         second.pass(20_000);
         assertThat(backups.recency().overdueMs()).isGreaterThan(10_000);
@@ -927,14 +902,7 @@ final class LostClusterTest {
     @Test
     void anOffsetDoesNotPassRecordsThatWereWrittenAfterItsBackup() {
         lose(key -> key.startsWith(BackupObjectKeys.POINTS.prefix("cluster")));
-        LegacyOffsetBackup legacy = new LegacyOffsetBackup(
-                List.of(new BackedUpGroupOffset("ahead", ORDERS, 900, "")),
-                Optional.of(List.of()),
-                new TreeMap<>(Map.of(ORDERS, 0)));
-        second.store.objects.put(
-                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, TieredBroker.BEGIN_MS)
-                        .key(),
-                legacy.encode());
+        RestoreRig.putLegacyBackups(second, "ahead");
         upload(original, 20);
         keys(original, "cluster/" + ORDERS.topic(), "")
                 .forEach(key -> second.store.objects.put(key, original.store.objects.get(key)));

@@ -73,19 +73,22 @@ final class ManifestPointerRecoveryTest {
 
     @Test
     void aNewerTopicComesBackWithoutTheSettingsThatNeedALaterMetadataVersion() {
-        assertThat(broker.alter("flush.mode=quorum").isOk()).isTrue();
+        assertThat(broker.alter("changelog.unconfirmed=true").isOk()).isTrue();
         upload(broker, 10);
         forgetTheTopic();
-        old = old.apply(2, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.QUORUM_FLUSH.version() - 1)));
+        old = old.apply(
+                2, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.UNCONFIRMED_CHANGELOGS.version() - 1)));
 
         ManifestPointerRecovery recovery = recovery();
 
         assertThat(recovery.image().topic("orders")).hasValueSatisfying(topic -> {
-            assertThat(topic.flushMode()).isEqualTo(FlushMode.COMMIT);
-            assertThat(topic.configs()).containsEntry("local.retention.bytes", "1");
+            assertThat(topic.configs())
+                    .doesNotContainKey("changelog.unconfirmed")
+                    .containsEntry("local.retention.bytes", "1");
         });
         assertThat(recovery.image().remote().log(ORDERS)).isEqualTo(broker.pointer());
-        assertThat(recovery.notes()).anyMatch(note -> note.contains("metadata upgrade") && note.contains("=quorum"));
+        assertThat(recovery.notes())
+                .anyMatch(note -> note.contains("metadata upgrade") && note.contains("changelog.unconfirmed"));
     }
 
     @Test

@@ -21,7 +21,6 @@ import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataCommand;
@@ -98,7 +97,6 @@ final class RestoreHoldTest {
                             (leader, asked) -> parts.handle(asked),
                             RestoreRig.schemas(context, () -> completedFuture(null)),
                             () -> new SpillBuffer(List::of)),
-                    new LegacyOffsetBackupScheduler(context, shards, partitions -> completedFuture(Map.of())),
                     DAY_MS);
             backups.start();
             points = backups.points();

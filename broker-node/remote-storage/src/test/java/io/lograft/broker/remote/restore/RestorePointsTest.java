@@ -16,7 +16,6 @@ import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.inspect.BucketVerifier;
 import io.lograft.broker.remote.inspect.BucketVerifierMetadataView;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
@@ -89,8 +88,6 @@ final class RestorePointsTest {
                 broker.offsets(),
                 broker.registry(),
                 broker.uploads());
-        LegacyOffsetBackupScheduler legacy =
-                new LegacyOffsetBackupScheduler(context, this::shards, partitions -> completedFuture(Map.of()));
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
@@ -101,10 +98,8 @@ final class RestorePointsTest {
                             beforeSpill.run();
                             return directories;
                         })),
-                legacy,
                 MINUTE_MS);
         backups.start();
-        legacy.start(MINUTE_MS);
         points = backups.points();
         work(2);
         broker.pass(5_000);
@@ -115,7 +110,7 @@ final class RestorePointsTest {
                 .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), metadata))
                 .toList();
         return completedFuture(List.of(
-                new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
+                new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, coordinatorEpoch, groups, pending),
                 new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, 0, 0, queue.get())));
     }
 

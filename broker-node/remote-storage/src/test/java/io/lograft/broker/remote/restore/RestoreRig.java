@@ -3,8 +3,6 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.concurrent.TestTasks.inTask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.cluster.ClusterTaskRunner;
-import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
@@ -13,21 +11,24 @@ import io.lograft.broker.remote.backup.CoordinatorOffsetSource;
 import io.lograft.broker.remote.backup.CoordinatorOffsetSource.OffsetsPage;
 import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.MetadataBackupWriter;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.point.RestorePointBuilder.GroupRange;
 import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Assertions;
 
 /** Joins backups and restores to a {@link TieredBroker}. All runs on the test's thread. */
 final class RestoreRig {
@@ -184,7 +184,7 @@ final class RestoreRig {
                 rest.values().stream().limit(100).flatMap(List::stream).toList();
         return new OffsetsPage(
                 new GroupOffsetsForBackup(
-                        shard.kind(), shard.partition(), shard.leaderEpoch(), offsets, Map.of(), shard.pending()),
+                        shard.kind(), shard.partition(), shard.leaderEpoch(), offsets, shard.pending()),
                 rest.keySet().stream().skip(100).findFirst());
     }
 
@@ -193,41 +193,40 @@ final class RestoreRig {
         return new SchemaBackupWriter<SchemaRegistryBackupFile>(context, Optional::empty, catchUp, state -> state);
     }
 
-    /** Saves the shards each second, as a cluster does that has not raised its metadata version. */
-    static ClusterBackupRuntime backUpAtVersion6(
-            TieredBroker broker, Supplier<List<GroupOffsetsForBackup>> shards, LegacyOffsetBackupScheduler.Ends ends) {
-        Supplier<ClusterImage> older = () -> ClusterImage.empty()
-                .apply(
-                        broker.image().index(),
-                        broker.image().toRecords().stream()
-                                .map(record -> record instanceof MetadataRecord.ClusterRecord
-                                        ? new MetadataRecord.ClusterRecord(
-                                                broker.image().clusterId(),
-                                                Math.min(
-                                                        broker.image().metadataVersion(),
-                                                        Feature.OUTPUT_TOPICS.version()))
-                                        : record)
-                                .toList());
-        BackupContext context = new BackupContext(
-                SELF,
-                older,
-                calls(broker),
-                broker.loop(),
-                Runnable::run,
-                new ClusterTaskRunner(SELF, older, broker.loop(), BrokerMetrics.NONE));
-        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
-                context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends);
+    /** Starts the backups of a cluster without groups, with one restore point a day. */
+    static ClusterBackupRuntime startBackups(TieredBroker broker) {
+        BackupContext context = backupContext(broker);
+        RestorePointQueryHandler leader = new RestorePointQueryHandler(
+                broker::image,
+                coordinators(() -> CompletableFuture.completedFuture(List.of())),
+                broker.offsets(),
+                broker.registry(),
+                broker.uploads());
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
-                        Assertions::fail,
-                        (leader, questions) -> Assertions.fail(),
-                        schemas(context, Assertions::fail),
-                        Assertions::fail),
-                legacy,
-                1_000);
+                        () -> CompletableFuture.completedFuture(null),
+                        (id, asked) -> leader.handle(asked),
+                        schemas(context, () -> CompletableFuture.completedFuture(null)),
+                        () -> new SpillBuffer(List::of)),
+                86_400_000);
         backups.start();
-        legacy.start(1_000);
         return backups;
+    }
+
+    /** Puts the offset backups of this name from {@code legacy-offset-backups.txt} into the bucket. */
+    static void putLegacyBackups(TieredBroker broker, String name) {
+        try (InputStream in = RestoreRig.class.getResourceAsStream("/legacy-offset-backups.txt")) {
+            List<String[]> objects = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.split(" "))
+                    .filter(words -> words[0].equals(name))
+                    .toList();
+            assertThat(objects).isNotEmpty();
+            objects.forEach(words ->
+                    broker.store.objects.put(words[1], Base64.getDecoder().decode(words[2])));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

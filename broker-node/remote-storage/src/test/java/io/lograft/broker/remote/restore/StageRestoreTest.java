@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.queue.redrive.RedrivePositions;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
+import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
@@ -19,20 +18,16 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import io.lograft.proto.v1.RewindOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A stage reads "input", and writes one result to "orders" for each record. Its offsets are saved every second. */
+/** A stage reads "input", and writes one result to "orders" for each record. Its offsets are in the stored backups of a cluster that had no restore points. */
 final class StageRestoreTest {
     private static final PartitionId INPUT = new PartitionId(new TopicId(7, 7), 0);
     private static final PartitionId ADDED = new PartitionId(INPUT.topic(), 1);
@@ -40,35 +35,21 @@ final class StageRestoreTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=600000");
 
-    private BackupObjectKeys kind = BackupObjectKeys.GROUPS;
-    private Set<TopicId> outputs = Set.of(ORDERS.topic());
-    private final List<GroupOffsetsForBackup> otherShards = new ArrayList<>();
-    private int coordinatorEpoch;
-    private long doneCount;
-    private long lostCount;
-
     @BeforeEach
     void backUp() {
         broker.submit(new MetadataCommand.CreateTopic(
                 INPUT.topic(), "input", 2, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
-        RestoreRig.backUpAtVersion6(
-                broker,
-                () -> Stream.concat(Stream.of(shard()), otherShards.stream()).toList(),
-                partitions ->
-                        CompletableFuture.completedFuture(Map.of(ORDERS, doneCount - lostCount, INPUT, 9L, ADDED, 9L)));
+        new MetadataBackupWriter(RestoreRig.backupContext(broker)).start();
         broker.pass(3_000);
     }
 
-    private GroupOffsetsForBackup shard() {
-        List<BackedUpGroupOffset> offsets =
-                doneCount == 0 ? List.of() : List.of(new BackedUpGroupOffset("stage", INPUT, doneCount, ""));
-        return new GroupOffsetsForBackup(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
+    private void stored(String name) {
+        RestoreRig.putLegacyBackups(broker, name);
     }
 
     /** Only the first results are uploaded at once. */
     private void work(int count) {
         broker.write(count);
-        doneCount += count;
         broker.pass(3_000);
     }
 
@@ -85,7 +66,7 @@ final class StageRestoreTest {
         ClusterRestorePlan topics = new ClusterRestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
-        otherShards.forEach(shard -> extents.put(shard.offsets().getFirst().partition(), input));
+        extents.put(ADDED, input);
         extents.put(ORDERS, output);
         return new OffsetRestorePlan(backup, topics.topics(), extents);
     }
@@ -104,6 +85,7 @@ final class StageRestoreTest {
         work(2);
         work(2);
 
+        stored("three-steps");
         assertThat(broker.pointer().extent().endOffset()).isEqualTo(2);
         assertThat(List.of(restoredOffset(2), restoredOffset(5), restoredOffset(6)))
                 .containsExactly(2L, 4L, 6L);
@@ -117,44 +99,18 @@ final class StageRestoreTest {
         broker.alter("remote.log.copy.disable=true");
         work(3);
 
+        stored("nothing-uploaded");
         assertThat(restoredOffset(0)).isZero();
     }
 
     @Test
     void offsetsFromBeforeItsOutputWasKnownProveNothing() {
         work(2);
-        coordinatorEpoch++;
-        outputs = Set.of();
         work(2);
-        outputs = Set.of(ORDERS.topic());
         work(1);
 
+        stored("output-known-late");
         assertThat(plan(2).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
-    }
-
-    @Test
-    void theNextCoordinatorKeepsTheCheckpoints() {
-        work(2);
-        work(2);
-        coordinatorEpoch++;
-        work(1);
-        work(1);
-
-        assertThat(restoredOffset(2)).isEqualTo(2);
-    }
-
-    @Test
-    void theCheckpointsStayFewWhileNothingIsUploaded() {
-        work(2);
-        broker.alter("remote.log.copy.disable=true");
-        for (int i = 0; i < 100; i++) {
-            work(1);
-        }
-
-        LoadedClusterBackup backup = RestoreRig.backupOf(broker, "cluster");
-        assertThat(backup.groups().stages().getFirst().checkpoints()).hasSizeBetween(10, 33);
-        assertThat(restoredOffset(2)).isEqualTo(2);
-        assertThat(restoredOffset(100)).isBetween(95L, 100L);
     }
 
     @Test
@@ -162,29 +118,25 @@ final class StageRestoreTest {
         work(2);
         work(2);
 
+        stored("two-steps");
         assertThat(plan(1).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
     }
 
     @Test
     void aGroupWhoseOutputIsNotKnownKeepsItsOffsetAndIsNamed() {
-        outputs = Set.of();
         work(2);
         work(2);
 
+        stored("output-unknown");
         assertThat(restoredOffset(2)).isEqualTo(4);
         assertThat(plan(2).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
     }
 
     @Test
     void theGroupWithAQueuesRedrivePositionIsNotNamed() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
-        broker.store.objects.put(
-                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
-                new LegacyOffsetBackup(
-                                List.of(new BackedUpGroupOffset("stage.redrive", ORDERS, 2, "")), Optional.empty())
-                        .encode());
 
+        stored("queue-with-redrive-group");
         assertThat(plan(2).groups()).containsKey("stage.redrive");
         assertThat(plan(2).atRisk()).isEmpty();
     }
@@ -192,31 +144,29 @@ final class StageRestoreTest {
     /** The group's backup may be newer than the queue's, which then lacks the records that the redrive has opened. */
     @Test
     void theCopyOfARedrivePositionIsNotAheadOfTheQueue() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
         BackedUpGroupOffset copy =
                 new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedrivePositions.GroupOffset.COPY_TEXT);
-        broker.store.objects.put(
-                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
-                new LegacyOffsetBackup(List.of(copy), Optional.empty()).encode());
 
+        stored("queue-with-redrive-copy");
         assertThat(plan(2).groups().get("stage.redrive")).containsExactly(copy.upTo(0));
     }
 
     @Test
     void anOutputWithoutRemoteStorageIsNamed() {
-        outputs = Set.of(INPUT.topic());
         work(2);
 
-        assertThat(plan(2).atRisk().getFirst().getReason()).contains("input, which does not use remote storage");
+        stored("output-not-uploaded");
+        assertThat(plan(uploaded(2), uploaded(2)).atRisk().getFirst().getReason())
+                .contains("input, which does not use remote storage");
     }
 
     @Test
     void aQueueGoesBackToItsUploadedDeadLettersAndReadsAddedPartitionsWhole() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
         work(2);
 
+        stored("queue");
         assertThat(plan(2).queues().get("stage"))
                 .containsExactly(
                         new BackedUpGroupOffset("stage", INPUT, 2, ""), new BackedUpGroupOffset("stage", ADDED, 0, ""));
@@ -224,15 +174,11 @@ final class StageRestoreTest {
 
     @Test
     void eachPartitionOfAQueueGoesBackByItsOwnBackupAndRedrivesBeginAgain() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
         BackedUpGroupOffset added = new BackedUpGroupOffset("stage", ADDED, 1, "");
-        BackedUpGroupOffset redriven = new BackedUpGroupOffset("stage", ORDERS, 1, "redriven:0");
-        otherShards.add(new GroupOffsetsForBackup(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
-        otherShards.add(new GroupOffsetsForBackup(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
-        broker.pass(3_000);
         work(2);
 
+        stored("queue-in-three-shards");
         OffsetRestorePlan plan = plan(2);
 
         assertThat(plan.queues().get("stage")).containsExactly(new BackedUpGroupOffset("stage", INPUT, 2, ""), added);
@@ -244,9 +190,9 @@ final class StageRestoreTest {
         work(2);
         work(2);
         broker.deleteTopic();
-        doneCount++;
         broker.pass(3_000);
 
+        stored("commit-after-deletion");
         RestoreTopicResponse report = RestoreRig.outcome(
                 broker,
                 new TopicRestore(RestoreRig.context(broker), new RecordedOffsets())
@@ -259,12 +205,11 @@ final class StageRestoreTest {
 
     @Test
     void theRestoreOfItsDeadLettersNamesAQueueOnceWithEachPartitionByItsOwnBackup() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
-        addShardWithOtherPartition(Map.of("stage", outputs));
         work(2);
         broker.deleteTopic();
 
+        stored("queue-in-two-shards");
         assertThat(restoreOutput().getGroupsAtRiskList())
                 .singleElement()
                 .satisfies(queue -> assertThat(queue.getRewindToList())
@@ -274,20 +219,13 @@ final class StageRestoreTest {
 
     @Test
     void aQueueIsNamedWithoutOffsetsIfThoseOfOnePartitionAreNotKnown() {
-        kind = BackupObjectKeys.QUEUES;
         work(2);
-        addShardWithOtherPartition(Map.of());
         broker.deleteTopic();
 
+        stored("queue-with-one-unknown-shard");
         assertThat(restoreOutput().getGroupsAtRiskList())
                 .singleElement()
                 .satisfies(queue -> assertThat(queue.getRewindToList()).isEmpty());
-    }
-
-    private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
-        otherShards.add(new GroupOffsetsForBackup(
-                kind, 1, 0, List.of(new BackedUpGroupOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
-        broker.pass(3_000);
     }
 
     @Test
@@ -296,29 +234,17 @@ final class StageRestoreTest {
         broker.write(2);
         broker.deleteTopic();
 
+        stored("one-step");
         assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
                 .containsExactly(
                         RewindOffset.newBuilder().setTopic("input").setOffset(2).build());
     }
 
     @Test
-    void aRestoreLongAfterTheDeletionNamesItThoughItsLastBackupsHaveFailed() {
-        work(2);
-        broker.store.refuses = call -> call.startsWith("put");
-        work(2);
-        broker.deleteTopic();
-        broker.pass(3_000);
-        broker.clockAheadMs = 600_000;
-
-        assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
-                .extracting(RewindOffset::getOffset)
-                .containsExactly(2L);
-    }
-
-    @Test
     void aRepeatedRestoreNamesItWithoutOffsets() {
         work(2);
         broker.deleteTopic();
+        stored("one-step");
         restoreOutput();
 
         assertThat(restoreOutput().getGroupsAtRiskList())
@@ -333,6 +259,7 @@ final class StageRestoreTest {
         deleteAndRestoreInput();
         work(2);
 
+        stored("input-restored");
         assertThat(offsetIn(plan(uploaded(1_000, restoredAt(INPUT, 1)), uploaded(4))))
                 .isEqualTo(1);
     }
@@ -344,6 +271,7 @@ final class StageRestoreTest {
         work(2);
         broker.deleteTopic();
 
+        stored("input-restored-early");
         assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
                 .extracting(RewindOffset::getOffset)
                 .containsExactly(0L);
@@ -353,28 +281,31 @@ final class StageRestoreTest {
     void recordsThatTakeTheOffsetsOfLostResultsCoverNoCheckpoint() {
         loseTwoOfFourResults();
 
+        stored("output-restored");
         assertThat(offsetIn(plan(uploaded(1_000), uploaded(10, restoredAt(ORDERS, 2)))))
                 .isEqualTo(2);
     }
 
-    /** No backup shows the rewinding, if the stage is past its former offset again by the next one. */
     @Test
-    void anOffsetCommittedBeforeTheGroupCanBeRewoundIsNotACheckpoint() {
-        loseTwoOfFourResults();
-        doneCount++;
-        broker.pass(3_000);
+    void aDeposedCoordinatorsLateBackupIsNotTheNewest() {
+        stored("two-steps-and-deletion");
+        List<String> keys = groupBackups();
+        String ofSuccessor = new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 1, 1).key();
+        broker.store.objects.put(ofSuccessor, broker.store.objects.remove(keys.getFirst()));
 
-        assertThat(offsetIn(plan(uploaded(1_000), uploaded(3, restoredAt(ORDERS, 2)))))
-                .isEqualTo(2);
+        assertThat(restoredOffset(1_000)).isEqualTo(2);
     }
 
     @Test
-    void anHourAfterTheRestoreOfItsOutputItHasACheckpointAgainThoughItIsIdle() {
-        loseTwoOfFourResults();
-        broker.clockAheadMs = 3_600_000;
-        broker.pass(3_000);
+    void aDamagedBackupIsReplacedByTheOneBefore() {
+        stored("two-steps-and-deletion");
+        broker.store.objects.get(groupBackups().getLast())[15]++;
 
-        assertThat(restoredOffset(2)).isEqualTo(4);
+        assertThat(restoredOffset(1_000)).isEqualTo(2);
+        assertThat(RestoreRig.backupOf(broker, "cluster").notes())
+                .singleElement()
+                .asString()
+                .contains("is damaged");
     }
 
     @Test
@@ -383,6 +314,7 @@ final class StageRestoreTest {
         work(2);
         broker.deleteTopic();
         broker.pass(3_000);
+        stored("two-steps-and-deletion");
         broker.store.objects.get(groupBackups().getLast())[15]++;
 
         RestoreTopicResponse report = restoreOutput();
@@ -401,6 +333,7 @@ final class StageRestoreTest {
         work(2);
         work(2);
         broker.deleteTopic();
+        stored("two-steps-and-deletion");
         List<String> listed = groupBackups();
         String newer = new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 1, 1).key();
         broker.store.refuses = call -> {
@@ -428,7 +361,6 @@ final class StageRestoreTest {
         work(2);
         broker.deleteTopic();
         restoreOutput();
-        lostCount = 2;
     }
 
     /** Nothing of it is uploaded. */

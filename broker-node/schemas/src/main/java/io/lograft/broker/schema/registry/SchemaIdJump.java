@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * Makes the schema registry skip a range of ids after a restore or failover. The original registry may have assigned
  * more ids after it was last backed up or mirrored. Records and serializers may still use those ids, so new schemas
- * must not get them. The jump applies to all schema contexts, even those missing from the recovered registry. Needs
- * metadata version 7.
+ * must not get them. The jump applies to all schema contexts, even those missing from the recovered registry.
  *
  * @param floor new schemas get ids above this value
  */

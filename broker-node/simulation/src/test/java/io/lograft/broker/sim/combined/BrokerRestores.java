@@ -12,7 +12,6 @@ import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
 import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
@@ -30,7 +29,6 @@ import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -60,13 +58,10 @@ final class BrokerRestores {
         AsyncObjectStore store = broker.store();
         BackupContext backing =
                 new BackupContext(process.brokerId(), session::image, store, loop, work, broker.tasks());
-        OffsetBackupCollector coordinated =
-                new OffsetBackupCollector(groups::snapshots, broker.queues()::snapshots, session::image);
+        OffsetBackupCollector coordinated = new OffsetBackupCollector(broker.queues()::snapshots, session::image);
         PeerCalls peers = process.member().peers();
         SchemaBackupWriter<SchemaRegistryImage> schemas = run.schemas().series(cluster, backing);
         schemas.start();
-        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
-                backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of()));
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 backing,
                 new RestorePointWriter.PointSources(
@@ -76,10 +71,8 @@ final class BrokerRestores {
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
                         schemas,
                         () -> new SpillBuffer(List::of)),
-                legacy,
                 BACKUP_INTERVAL_MS);
         backups.start();
-        legacy.start(BACKUP_INTERVAL_MS);
         points = backups.points();
         service = new BackupServiceApi(
                 process.brokerId(),

@@ -114,9 +114,7 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
                 look.pointer(),
                 look.topic(),
                 look.wallMs(),
-                look.isTailPending(),
-                look.mayNestPages(),
-                look.mayUploadAhead());
+                look.isTailPending());
     }
 
     @Override
