@@ -123,7 +123,7 @@ class KafkaMigrationTest {
             anOpenTransactionPreventsThePromotion();
             lograft(brokers, "mirror verify old").orFail();
         }
-        lograft(brokers, "mirror promote old").orFail();
+        lograft(brokers, "mirror promote old --accept retention-shorter").orFail();
         lograft(brokers, "mirror delete old").orFail();
 
         List<MirrorChecks.Seen> payments = records(kafka.address(), "payments");
@@ -145,7 +145,7 @@ class KafkaMigrationTest {
         oneBroker.start(directory.resolve("brokers"), MirrorChecks.SETTINGS);
         lograft(oneBroker, "mirror create old --from " + kafka.address()).orFail();
         applications.countWithFlink(kafka.address());
-        lograft(oneBroker, "mirror promote old").orFail();
+        lograft(oneBroker, "mirror promote old --accept retention-shorter").orFail();
         kafka.kill();
         applications.countWithFlink(oneBroker.kafkaBootstrap());
     }
