@@ -211,6 +211,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "profile delete größe", "deleted profile größe\n"),
                 new Row(Cluster.TOPICS, "completion", "complete -F"),
                 new Row(Cluster.TOPICS, "broker start --help", "Usage: lograft broker start"),
+                new Row(Cluster.TOPICS, "broker check-upgrade -c DIR/keins", "INVALID_CONFIG", 1),
                 new Row(Cluster.TOPICS, "broker stop --help", "Usage: lograft broker stop"),
                 new Row(Cluster.TOPICS, "kubernetes prepare-pod --help", "Usage: lograft kubernetes prepare-pod"),
                 new Row(

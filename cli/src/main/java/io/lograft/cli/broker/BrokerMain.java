@@ -245,6 +245,7 @@ public final class BrokerMain {
         BrokerConfig config = reading.config();
         BrokerDirectoryLayout directories = new BrokerDirectoryLayout(config);
         InsecureListenerGuard listeners = new InsecureListenerGuard(config);
+        new OldClusterGuard(config).check();
         directories.prepare();
         listeners.check();
         Optional<ProcessHandle> other = directories.runningProcess();

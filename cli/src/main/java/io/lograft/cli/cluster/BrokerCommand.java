@@ -9,6 +9,7 @@ import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
+import io.lograft.cli.broker.CheckUpgradeCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
 import io.lograft.cli.reassign.BrokerMaintenanceCommand;
 import io.lograft.cli.reassign.BrokerReplaceCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             BrokerStartCommand.class,
             BrokerStopCommand.class,
+            CheckUpgradeCommand.class,
             BrokerCommand.ListBrokers.class,
             BrokerConfigCommand.class,
             BrokerDrainCommand.class,

@@ -8,17 +8,19 @@ import io.lograft.cli.reassign.BrokerDecommissioner;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code kubernetes check-upgrade}: fails a Helm upgrade that would remove a broker that is not decommissioned, or stop
- * a broker while another is down.
+ * {@code kubernetes check-upgrade}: fails a Helm upgrade that would remove a broker that is not decommissioned, stop
+ * a broker while another is down, or restart a broker that could not join its cluster again.
  */
 @Command(
         name = "check-upgrade",
@@ -59,6 +61,10 @@ final class CheckHelmUpgradeCommand extends KubernetesSubcommand {
             isReady.add(api.isReady(name + "-" + pod));
         }
         List<String> risks = new ArrayList<>(StatefulSetChangeChecker.restartRisks(name, isReady));
+        if (present > 1 && isReady.contains(true)) {
+            runningVersion(context)
+                    .ifPresent(version -> risks.addAll(StatefulSetChangeChecker.versionRisks(name, version)));
+        }
         // Otherwise the brokers are not asked, because the change may be what repairs them.
         if (wanted < present && risks.isEmpty()) {
             try (Lograft cluster = context.connect()) {
@@ -70,6 +76,16 @@ final class CheckHelmUpgradeCommand extends KubernetesSubcommand {
         }
         record Resizing(int brokersBefore, int brokersAfter) {}
         return CliCommandResult.of(new Resizing(present, wanted), "the change is safe");
+    }
+
+    /** Returns empty if the brokers do not tell, because the change may be what repairs that. A broker checks again at its start. */
+    private static OptionalInt runningVersion(CliContext context) {
+        try (Lograft cluster = context.connect()) {
+            return OptionalInt.of(cluster.admin().describeCluster().metadataVersion());
+        } catch (LograftException unanswered) {
+            context.messageStream().println("note: the metadata version is not checked: " + unanswered.getMessage());
+            return OptionalInt.empty();
+        }
     }
 
     /**

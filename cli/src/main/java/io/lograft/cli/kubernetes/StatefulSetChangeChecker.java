@@ -1,6 +1,7 @@
 package io.lograft.cli.kubernetes;
 
 import io.lograft.client.ClusterDescription;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,14 @@ final class StatefulSetChangeChecker {
         return brokers.stream()
                 .filter(broker -> broker.id() >= to && broker.id() < from)
                 .toList();
+    }
+
+    /** The first pod of this version would refuse to join a cluster that runs at too old a metadata version. */
+    static List<String> versionRisks(String statefulSet, int metadataVersion) {
+        return metadataVersion >= MetadataVersion.OLDEST_SERVED
+                ? List.of()
+                : List.of(MetadataVersion.describeTooOld(metadataVersion)
+                        + ". To stop all brokers: kubectl scale statefulset/" + statefulSet + " --replicas=0");
     }
 
     /**

@@ -121,7 +121,7 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
     @Command(
             name = "upgrade",
             description = {
-                "Raise the metadata version, once all brokers run the new version. This enables its new features.",
+                "Raise the metadata version if metadata.upgrade.auto=false has held it back. All brokers must run the new version.",
                 "You cannot downgrade brokers afterwards."
             },
             footer = {"", "Example:", "  lograft metadata upgrade"})

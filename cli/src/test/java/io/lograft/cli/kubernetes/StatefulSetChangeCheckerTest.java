@@ -56,6 +56,15 @@ class StatefulSetChangeCheckerTest {
     }
 
     @Test
+    void anOldClusterIsNotRestartedOnePodAtATime() {
+        assertThat(StatefulSetChangeChecker.versionRisks("shop", 10)).isEmpty();
+        assertThat(StatefulSetChangeChecker.versionRisks("shop", 9))
+                .singleElement()
+                .asString()
+                .contains("metadata version 9", "0.8.0", "kubectl scale statefulset/shop --replicas=0");
+    }
+
+    @Test
     void aBadChangeCanBeUndone() {
         assertThat(StatefulSetChangeChecker.restartRisks("shop", List.of(true, true, false)))
                 .isEmpty();

@@ -3,21 +3,25 @@ package io.lograft.cli.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CertificateSubjectMapper;
+import io.lograft.broker.host.MetadataCopyFile;
 import io.lograft.broker.kafka.security.SslPrincipalRules;
+import io.lograft.cli.Main;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
+import java.io.PrintStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,7 +34,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -64,7 +67,7 @@ class BrokerCertificatesTest {
                 new TlsFiles(files.broker(1), BrokerCertificates.requirementsFor(new BrokerId(1))),
                 new PublicFiles(files.broker(1)),
                 clock);
-        authenticator = new CertificateAuthenticator(certificates, names, clock.authorizer::image, clock);
+        authenticator = new CertificateAuthenticator(certificates, names, clock);
     }
 
     @Test
@@ -77,62 +80,45 @@ class BrokerCertificatesTest {
         assertThat(userOf(new CertificateIssuer(company).user("admin", CertificateIssuer.newKeys(), YEAR)))
                 .isEqualTo("CN=admin");
         assertThat(userOf(signed("CN=admin,OU=Wiki,O=Shop", company))).isEqualTo("CN=admin,OU=Wiki,O=Shop");
-        assertThat(authenticator.adviceOnNames().orElseThrow())
-                .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
     }
 
     @Test
-    void aClusterOfTheFormerVersionKeepsCommonNamesAndMustChooseBeforeItIsUpgraded() throws Exception {
-        TlsFiles.Own alice = signed("CN=alice,O=Shop", trustCompany());
-        TlsFiles.Own partner = signed("CN=Root,O=Partner", null);
-        new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(partner);
-        read(CertificateSubjectMapper.WHOLE_SUBJECT);
+    void anUpgradeThatWouldRenameTheUsersOfAnotherAuthorityNeedsARule(@TempDir Path home) throws Exception {
+        assertThat(upgradeRefusal(home, 4, ""))
+                .as("with Lograft's authority alone")
+                .isEmpty();
 
-        clock.useVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(userOf(alice)).isEqualTo("alice");
-        assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
-        assertThat(authenticator.upgradeBlockedReason().orElseThrow())
-                .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
+        trustCompany();
 
-        CertificateAuthenticator chosen = new CertificateAuthenticator(
-                certificates, new SslPrincipalRules("DEFAULT"), clock.authorizer::image, clock);
-        assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
-        assertThat(chosen.upgradeBlockedReason()).isEmpty();
-
-        clock.useVersion(Feature.CERTIFICATE_SUBJECTS.version());
-        assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
-        assertThat(authenticator.upgradeBlockedReason()).isEmpty();
+        assertThat(upgradeRefusal(home, 4, ""))
+                .contains("UNSAFE_CHANGE", "CN=Root,O=Shop", "ssl.principal.mapping.rules");
+        assertThat(upgradeRefusal(home, 4, "ssl.principal.mapping.rules=DEFAULT"))
+                .isEmpty();
+        assertThat(upgradeRefusal(home, 5, "")).isEmpty();
     }
 
-    @Test
-    void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
-        clock.useVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(authenticator.upgradeBlockedReason()).isEmpty();
-    }
+    /** Returns why a broker that has last run at this metadata version must not start, or an empty string. */
+    private String upgradeRefusal(Path home, int metadataVersion, String setting) throws IOException {
+        Path logs = Files.createDirectories(home.resolve("log"));
+        Files.writeString(logs.resolve("meta.properties"), "broker.epoch=1\n");
+        ClusterImage image = ClusterImage.empty()
+                .apply(1, List.of(new MetadataRecord.ClusterRecord("c", metadataVersion, false, false)));
+        Files.write(logs.resolve(MetadataCopyFile.NAME), new MetadataBackup(image, 0).toBytes());
+        Path config = Files.write(
+                home.resolve("broker.properties"),
+                List.of(
+                        "broker.id=1",
+                        "log.dirs=" + logs,
+                        "metadata.dir=" + home.resolve("metadata"),
+                        "security.dir=" + files.broker(1),
+                        setting));
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
 
-    @Test
-    void aConnectionGetsNoNameThatTheFirstMetadataCouldChange() throws Exception {
-        SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
-        SSLSession admin = sessionOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR));
-        read(CertificateSubjectMapper.WHOLE_SUBJECT);
-        clock.forgetMetadata();
+        int status = Main.run(new String[] {"broker", "check-upgrade", "-c", config.toString()}, Map.of(), out, out);
 
-        assertThat(authenticator.identify(admin, "").name()).isEqualTo("admin");
-        assertThatThrownBy(() -> authenticator.identify(alice, ""))
-                .isInstanceOfSatisfying(
-                        RequestFailedException.class,
-                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
-
-        clock.useVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(authenticator.identify(alice, "").name()).isEqualTo("alice");
-    }
-
-    /** A session that knows only its peer's certificates. */
-    private static SSLSession sessionOf(TlsFiles.Own peer) {
-        return (SSLSession) Proxy.newProxyInstance(
-                BrokerCertificatesTest.class.getClassLoader(),
-                new Class<?>[] {SSLSession.class},
-                (session, method, arguments) -> peer.chain().toArray(X509Certificate[]::new));
+        assertThat(status).isEqualTo(printed.size() == 0 ? 0 : 1);
+        return printed.toString(StandardCharsets.UTF_8);
     }
 
     @Test
@@ -162,7 +148,6 @@ class BrokerCertificatesTest {
                 .hasMessageContaining("no rule");
         assertThatThrownBy(() -> userOf(signed("CN=broker-1,OU=Prod,O=Shop", company)))
                 .hasMessageContaining("reserved");
-        assertThat(authenticator.adviceOnNames()).isEmpty();
     }
 
     @Test

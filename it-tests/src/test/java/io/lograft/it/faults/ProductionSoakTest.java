@@ -188,7 +188,7 @@ class ProductionSoakTest {
             Faults.awaitHealth(admin, HEALING_MAX);
             loads.awaitProgress();
         }
-        operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         return "%d brokers went from %s to metadata version %d under all loads"
                 .formatted(BROKERS, RELEASE, MetadataVersion.LATEST);
     }

@@ -12,7 +12,6 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Prometheus;
 import io.lograft.it.fixtures.RawCalls;
 import io.lograft.it.fixtures.ReplicatedTopics;
-import io.lograft.it.released.Release;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
 import java.io.IOException;
@@ -76,30 +75,6 @@ class RackReadsTest {
                 operator.awaitsHealth();
             }
             assertReadAtHome(cluster, producer);
-        } finally {
-            readers.forEach(RackReader::close);
-        }
-    }
-
-    @Test
-    void aBrokerOfAnOlderVersionOnlyCostsItsRackTheLocalReads() throws Exception {
-        Release released = Release.of("0.2.0");
-        brokers.ids().forEach(id -> brokers.use(id, released));
-        start();
-        List<Integer> upgraded = List.of(HOME, 2);
-        brokers.kill(upgraded);
-        upgraded.forEach(id -> brokers.useTodays(id));
-        brokers.restart(upgraded);
-        operator.awaitsHealth();
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                Producer producer = cluster.producer()) {
-            for (int id : List.of(HOME, 3)) {
-                readers.add(RackReader.sdk(cluster, create(cluster, "sdk-" + id), rack(id)));
-                readers.add(RackReader.java(brokers.kafkaBootstrap(), create(cluster, "java-" + id), rack(id)));
-            }
-            writeAndRead(cluster, producer);
-            writeAndRead(cluster, producer);
-            assertThat(metric(HOME, "lograft_follower_fetched_bytes")).isPositive();
         } finally {
             readers.forEach(RackReader::close);
         }

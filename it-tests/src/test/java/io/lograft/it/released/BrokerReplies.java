@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** What programs read of a broker: the JSON replies of commands, and the metrics. */
 final class BrokerReplies {
-    /** Each finds what those before it have made, on a broker that opened the data of {@link Release}. */
+    /** Each finds what those before it have made, on a broker that opened the data of the last {@link Release}. */
     private static final String COMMANDS = """
         topic create made -p 1 -r 1 -c retention.ms=3600000
         topic list
@@ -53,10 +53,6 @@ final class BrokerReplies {
         log dump {log}/table-0
         log dump --verify {log}/trimmed-0
         topic delete made
-        """;
-
-    /** For the data of a release with remote storage, transactions and queues. */
-    private static final String COMMANDS_WITH_BUCKET = """
         topic describe ledger
         partition explain ledger:0
         storage status --partitions
@@ -72,37 +68,21 @@ final class BrokerReplies {
         queue redrive more
         queue delete more
         mirror list
-        """;
-
-    /** For the data of a release with schemas and healing. */
-    private static final String COMMANDS_WITH_SCHEMAS = """
         schema list
         schema describe orders-value
         schema describe --id 3
         schema config orders-value
         schema delete clicks-value
         cluster balance status
-        """;
-
-    /** For the data of a release with topic policies and restore points. */
-    private static final String COMMANDS_WITH_POLICIES = """
         broker config --set topic.policy.partitions.min=2
         topic violations
         broker config --remove topic.policy.partitions.min
         topic describe renamed
         cluster backup
-        """;
-
-    /** For the data of a release with {@code flush.mode=quorum}, limits that change at run time, and probes. */
-    private static final String COMMANDS_WITH_QUORUM = """
         topic describe majority --all-settings
         broker config 1
         metadata resume-deletions
         cluster health --probe
-        """;
-
-    /** For the data of a release with {@code apply} and {@code export}. */
-    private static final String COMMANDS_WITH_APPLY = """
         apply --dry-run {release}/team.yaml
         apply {release}/team.yaml
         export
@@ -119,13 +99,7 @@ final class BrokerReplies {
     /** The fields of the reply to each command. */
     static Map<String, Map<String, String>> commands(Release release, String bootstrap, Path logDirectory) {
         Map<String, Map<String, String>> replies = new LinkedHashMap<>();
-        String commands = COMMANDS
-                + (release.hasBucket() ? COMMANDS_WITH_BUCKET : "")
-                + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "")
-                + (release.hasPolicies() ? COMMANDS_WITH_POLICIES : "")
-                + (release.isAtLeast("0.6.0") ? COMMANDS_WITH_QUORUM : "")
-                + (release.isAtLeast("0.7.0") ? COMMANDS_WITH_APPLY : "");
-        commands.lines().forEach(command -> {
+        COMMANDS.lines().forEach(command -> {
             String line = command.replace("{log}", logDirectory.toString())
                     .replace("{release}", release.file("").toString());
             replies.put(command, JsonShape.of(reply(bootstrap, line)));

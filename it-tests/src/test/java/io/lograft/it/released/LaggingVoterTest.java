@@ -70,13 +70,10 @@ class LaggingVoterTest {
         brokers.start(directory, StoredVoters.settings());
 
         operator.sees("cluster describe", " 0 under-replicated, 0 offline");
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         awaitAgreement();
-        assertThat(operator.runs("cluster describe"))
-                .contains("metadata version " + StoredVoters.FOUNDER.metadataVersion(), "voters 1,2,3");
+        assertThat(operator.runs("cluster describe")).contains("voters 1,2,3");
         checkContent();
-
-        operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
-        awaitAgreement();
         operator.awaitsHealth();
     }
 

@@ -10,26 +10,29 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A released version. {@code versions.txt} names its commit, from which {@link #classPath} builds its jars. The rest is kept in a
- * directory named after it:
+ * A released version. {@code versions.txt} names its commit, from which {@link #classPath} builds its jars. A directory named
+ * after it has what it has stored:
  *
  * <ul>
- *   <li>{@code data.tar.gz}: {@code data/log} and {@code data/metadata} of a broker that ran alone as number 1
- *   <li>{@code Released.java} and {@code classes}: a program as users had it, which wrote the data and checks them
- *   <li>{@code commands.txt}, {@code settings.txt}: each command with its options, each setting of a broker
- *   <li>{@code replies.txt}, {@code metrics.txt}: the fields of JSON replies, the metrics of a broker
- *   <li>{@code metadata-version.txt}: the last metadata version that it knows
- *   <li>from 0.2.0 on, {@code ReleasedKafka.java}: the same as {@code Released.java} for Kafka's clients, with groups of both
- *       protocols, a user, ACLs and a quota; and {@code metadata.backup}, which {@code metadata save} made of the data
- *   <li>from 0.3.0 on, {@code ReleasedMore.java}: the same for transactions, a queue with dead letters and a tiered topic,
- *       whose objects and backups are in {@code data/bucket}
- *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
+ *   <li>{@code data.tar.gz}: {@code data/log} and {@code data/metadata} of a broker that ran alone as number 1, and from 0.3.0 on
+ *       {@code data/bucket}
+ *   <li>{@code settings.txt}, {@code metadata-version.txt}: each setting of that broker, and its metadata version
+ *   <li>from 0.2.0 on, {@code metadata.backup}, which {@code metadata save} made of the data
+ *   <li>from 0.5.0 on, {@code script.sh}: a user's script, which wrote a part of the data and checks it
  *   <li>of 0.4.0, {@code stages.tar.gz}: a bucket with stages, a queue and a deleted topic, made by {@code ReleasedStages.java}
- *   <li>from 0.5.0 on, {@code script.sh}: a script that wrote over HTTP, restored a topic and set a policy, and checks them. From
- *       0.6.0 on, it also has a topic with {@code flush.mode=quorum} and a limit that was changed at run time. From 0.7.0
- *       on, it also applies a file with a topic and a queue
- *   <li>from 0.7.0 on, {@code team.yaml}: a file for {@code apply}, whose topic and queue the data lack
  *   <li>of 0.5.0 and 0.8.0, {@code voters.tar.gz}: three voters of which one lags, made by {@link StoredVoters}
+ * </ul>
+ *
+ * <p>Programs must keep working only from the last release, so only its directory has these:
+ *
+ * <ul>
+ *   <li>{@code Released*.java} and {@code classes}: programs as users had them, which wrote the data of each release and check
+ *       it. {@code Released} uses the SDK, and {@code ReleasedKafka} Kafka's clients, with a user, ACLs and a quota. {@code
+ *       ReleasedMore} has transactions, a queue with dead letters and a tiered topic. {@code ReleasedSchemas} has schemas, and
+ *       records that only the journal has
+ *   <li>{@code commands.txt}, {@code replies.txt}, {@code metrics.txt}: each command with its options, the fields of JSON replies,
+ *       and the metrics of a broker
+ *   <li>{@code team.yaml}: a file for {@code apply}, whose topic and queue the data lack
  * </ul>
  */
 public record Release(String version) {
@@ -59,12 +62,6 @@ public record Release(String version) {
         return all().getLast();
     }
 
-    /** All but the last. A test that needs the jars of one of them is tagged {@code long}, so that the gate builds only one. */
-    static List<Release> older() {
-        List<Release> all = all();
-        return all.subList(0, all.size() - 1);
-    }
-
     public static Release of(String version) {
         Release release = new Release(version);
         if (!all().contains(release)) {
@@ -92,31 +89,26 @@ public record Release(String version) {
 
     /** Whether it had Kafka's protocol, security and backups, which came together. */
     boolean speaksKafka() {
-        return Files.exists(file("ReleasedKafka.java"));
+        return isAtLeast("0.2.0");
     }
 
     /** Whether it had remote storage, transactions and queues, which came together. */
     boolean hasBucket() {
-        return Files.exists(file("ReleasedMore.java"));
+        return isAtLeast("0.3.0");
     }
 
     /** Whether it had the schema registry, the journal and healing, which came together. */
-    public boolean hasSchemas() {
-        return Files.exists(file("ReleasedSchemas.java"));
+    boolean hasSchemas() {
+        return isAtLeast("0.4.0");
     }
 
     /** Whether it had plain HTTP, topic policies and restore points, which came together. */
-    public boolean hasPolicies() {
-        return Files.exists(file("script.sh"));
+    boolean hasPolicies() {
+        return isAtLeast("0.5.0");
     }
 
     public boolean hasSetting(String key) {
         return lines("settings.txt").stream().anyMatch(line -> line.startsWith(key + "="));
-    }
-
-    /** Before 0.3.0, the command line had no module of its own. */
-    public String brokerMainClass() {
-        return isAtLeast("0.3.0") ? "io.lograft.cli.broker.BrokerMain" : "io.lograft.broker.app.BrokerMain";
     }
 
     /**

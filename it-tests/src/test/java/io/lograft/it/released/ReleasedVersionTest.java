@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whatever worked with a released version works with this one: its data open whole, its programs run on the SDK of then
- * and of today, and commands, options, JSON fields, settings and metrics are still there.
+ * The data of every released version open whole. The programs of the last one run on the SDK of then and of today, and its
+ * commands, options, JSON fields, settings and metrics are still there.
  *
  * <p>To keep what a new version promises, add its commit to {@code versions.txt}, and give it a directory with what {@link Release}
  * lists. Then run this test with {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and
@@ -52,18 +51,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("upgrade")
 class ReleasedVersionTest {
-    /** The changed behavior of their last version says what takes their place. */
-    private static final List<String> REMOVED_OPTIONS =
-            List.of("lograft topic restore --replaced-records", "lograft topic restore --key-hash");
-
     /** Where a broker listens and keeps its data is up to the test. */
     private static final Set<String> PLACES =
             Set.of("broker.id", "listeners", "advertised.address", "log.dirs", "metadata.dir", "metadata.voters");
 
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
-
-    /** By command. Most commands are in every release, and each call for help builds the whole command line. */
-    private static final Map<String, Set<String>> TODAYS_OPTIONS = new HashMap<>();
 
     @RegisterExtension
     final ClusterProcesses broker =
@@ -83,15 +75,23 @@ class ReleasedVersionTest {
 
         runPrograms(release, ClusterProcesses.todaysClassPath());
         if (release.speaksKafka()) {
-            checkWithKafkasClients(release);
+            checkWithKafkasClients();
         }
         if (release.hasPolicies()) {
             checkWithScript(release);
         }
 
-        if (release.hasBucket()) {
-            plantLeftoverKey();
+        if (release.equals(Release.last())) {
+            checkRepliesAndMetrics(release);
         }
+        if (release.hasBucket()) {
+            new Operator(broker, security().toString()).runs("storage verify");
+            redriveDeadLetters();
+        }
+    }
+
+    private void checkRepliesAndMetrics(Release release) throws Exception {
+        plantLeftoverKey();
         Map<String, Map<String, String>> replies =
                 BrokerReplies.commands(release, broker.address(1), ClusterProcesses.logDirectory(directory, 1));
         Set<String> metrics = BrokerReplies.metrics("127.0.0.1:" + (broker.grpcPort(1) + 2));
@@ -103,9 +103,6 @@ class ReleasedVersionTest {
                 .as("JSON fields that are gone")
                 .isEmpty();
         assertThat(metrics).as("metrics and their labels").containsAll(release.lines("metrics.txt"));
-        if (release.hasBucket()) {
-            redriveDeadLetters();
-        }
     }
 
     @ParameterizedTest
@@ -128,17 +125,7 @@ class ReleasedVersionTest {
 
     @Test
     void programsRunWithTheSdkOfTheLastRelease() throws IOException {
-        runProgramsWithTheirOwnSdk(Release.last());
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.lograft.it.released.Release#older")
-    @Tag("long")
-    void programsRunWithTheSdkOfAnOlderRelease(Release release) throws IOException {
-        runProgramsWithTheirOwnSdk(release);
-    }
-
-    private void runProgramsWithTheirOwnSdk(Release release) throws IOException {
+        Release release = Release.last();
         String sdk = release.classPath();
         broker.start(directory, unpack(release));
 
@@ -146,14 +133,13 @@ class ReleasedVersionTest {
     }
 
     private void runPrograms(Release release, String sdk) {
-        assertThat(program(release, sdk, "Released", "check", broker.address(1)))
-                .contains("checks passed");
-        assertThat(program(release, sdk, "Released", "use", broker.address(1))).contains("checks passed");
+        assertThat(program(sdk, "Released", "check", broker.address(1))).contains("checks passed");
+        assertThat(program(sdk, "Released", "use", broker.address(1))).contains("checks passed");
         if (release.hasBucket()) {
-            checkTransactionsAndQueue(release, sdk);
+            checkTransactionsAndQueue(sdk);
         }
         if (release.hasSchemas()) {
-            checkSchemasAndJournal(release, sdk);
+            checkSchemasAndJournal(sdk);
         }
     }
 
@@ -171,17 +157,7 @@ class ReleasedVersionTest {
     @MethodSource("releasesWithBackups")
     @Tag("long")
     void aMetadataBackupIsRestoredAndUpgraded(Release release) throws Exception {
-        restoreMetadataBackup(release, ClusterProcesses.todaysClassPath());
-    }
-
-    @ParameterizedTest
-    @MethodSource("releasesWithBackups")
-    @Tag("long")
-    void aRestoredMetadataBackupServesTheSdkOfItsRelease(Release release) throws Exception {
-        restoreMetadataBackup(release, release.classPath());
-    }
-
-    private void restoreMetadataBackup(Release release, String sdk) throws Exception {
+        String sdk = ClusterProcesses.todaysClassPath();
         String[] withoutFlushMode = Arrays.stream(unpack(release))
                 .filter(setting -> !setting.startsWith("flush.mode="))
                 .toArray(String[]::new);
@@ -195,11 +171,10 @@ class ReleasedVersionTest {
         broker.restart(List.of(1));
         operator.runs("metadata resume");
         assertThat(operator.runs("metadata resume-deletions")).contains("run again");
-        operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
 
-        assertThat(program(release, sdk, "Released", "check", broker.address(1)))
-                .contains("checks passed");
-        checkWithKafkasClients(release);
+        assertThat(program(sdk, "Released", "check", broker.address(1))).contains("checks passed");
+        checkWithKafkasClients();
         assertThat(operator.runs("topic describe __consumer_offsets --all-settings"))
                 .as("an upgraded cluster keeps its default")
                 .containsPattern("flush.mode +" + (release.isAtLeast("0.7.0") ? "quorum" : "commit") + " +default");
@@ -211,7 +186,7 @@ class ReleasedVersionTest {
             checkWithScript(release);
         }
         if (release.hasBucket()) {
-            checkTransactionsAndQueue(release, sdk);
+            checkTransactionsAndQueue(sdk);
             redriveDeadLetters();
         }
     }
@@ -298,19 +273,13 @@ class ReleasedVersionTest {
         operator.runs("broker config --set max.connections.per.ip=4321");
     }
 
-    @ParameterizedTest
-    @MethodSource("io.lograft.it.released.Release#all")
-    void eachCommandHasItsOptions(Release release) {
-        for (String line : release.lines("commands.txt")) {
+    @Test
+    void eachCommandHasItsOptions() {
+        for (String line : Release.last().lines("commands.txt")) {
             String command = line.substring(0, line.indexOf(':')).strip();
-            List<String> options = OPTION.matcher(line)
-                    .results()
-                    .map(MatchResult::group)
-                    .filter(option -> !REMOVED_OPTIONS.contains(command + " " + option))
-                    .toList();
-            assertThat(TODAYS_OPTIONS.computeIfAbsent(command, ReleasedVersionTest::optionsOf))
-                    .as(command)
-                    .containsAll(options);
+            List<String> options =
+                    OPTION.matcher(line).results().map(MatchResult::group).toList();
+            assertThat(optionsOf(command)).as(command).containsAll(options);
         }
     }
 
@@ -353,9 +322,8 @@ class ReleasedVersionTest {
         return "file://" + ClusterProcesses.home(directory, 1).resolve("bucket");
     }
 
-    private void checkTransactionsAndQueue(Release release, String sdk) {
-        assertThat(program(release, sdk, "ReleasedMore", "check", broker.address(1)))
-                .contains("all is there");
+    private void checkTransactionsAndQueue(String sdk) {
+        assertThat(program(sdk, "ReleasedMore", "check", broker.address(1))).contains("all is there");
     }
 
     /** The script reads the restored topic with the command line and over HTTP, and has a topic refused by the policy. */
@@ -381,9 +349,9 @@ class ReleasedVersionTest {
         assertThat(operator.runs("schema describe --id 2")).contains("second");
     }
 
-    private void checkSchemasAndJournal(Release release, String sdk) {
+    private void checkSchemasAndJournal(String sdk) {
         String registry = "http://" + broker.registryAddress(1);
-        assertThat(program(release, sdk, "ReleasedSchemas", "check", broker.address(1), registry))
+        assertThat(program(sdk, "ReleasedSchemas", "check", broker.address(1), registry))
                 .contains("all is there");
     }
 
@@ -410,10 +378,9 @@ class ReleasedVersionTest {
         return directory.resolve("security");
     }
 
-    private void checkWithKafkasClients(Release release) {
+    private void checkWithKafkasClients() {
         String administrator = security().resolve("client.properties").toString();
         assertThat(program(
-                        release,
                         ClusterProcesses.todaysClassPath(),
                         "ReleasedKafka",
                         "check",
@@ -422,15 +389,15 @@ class ReleasedVersionTest {
                 .contains("all is there");
     }
 
-    /** Runs a program that was compiled with the version on these libraries, and returns what it printed. */
-    private static String program(Release release, String libraries, String... classAndArguments) {
+    /** Runs a program that was compiled with the last release on these libraries, and returns what it printed. */
+    private static String program(String libraries, String... classAndArguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                release.file("classes") + File.pathSeparator + libraries));
+                Release.last().file("classes") + File.pathSeparator + libraries));
         command.addAll(List.of(classAndArguments));
         return Commands.run(command.toArray(String[]::new));
     }

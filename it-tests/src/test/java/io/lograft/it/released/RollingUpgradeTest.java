@@ -17,7 +17,6 @@ import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.NamedLoad;
 import io.lograft.it.load.RecordLoad;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
@@ -37,14 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three brokers of a released version become three of this one, one after the other and under load. Old and new ones
- * replicate to each other and vote together meanwhile, and the metadata change in each mixture. One goes
- * back and forth once more before the metadata version is raised, and at the full size all do. If the release had them, each mixture also uploads, commits
- * a transaction, writes a dead letter and registers a schema.
+ * Three brokers of the last release become three of this one, one after the other and under load. Old and new ones replicate to
+ * each other and vote together meanwhile. Each mixture changes the metadata, uploads, commits a transaction, writes a dead letter
+ * and registers a schema. While the metadata version is held back, one broker goes back and forth once more, and at the full size
+ * all do.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -53,7 +50,7 @@ class RollingUpgradeTest {
     private static final int RATE = 500;
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
+    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
 
     private final Operator operator = new Operator(brokers);
 
@@ -62,121 +59,76 @@ class RollingUpgradeTest {
 
     @Test
     void brokersOfTheLastReleaseAreReplacedOneByOne() throws Exception {
-        upgradeFrom(Release.last());
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.lograft.it.released.Release#older")
-    @Tag("long")
-    void brokersOfAnOlderReleaseAreReplacedOneByOne(Release release) throws Exception {
-        upgradeFrom(release);
-    }
-
-    private void upgradeFrom(Release release) throws Exception {
+        Release release = Release.last();
         brokers.ids().forEach(id -> brokers.use(id, release));
-        if (release.speaksKafka()) {
-            brokers.withKafka();
-        }
-        brokers.start(directory, settings(release));
+        brokers.start(directory, settings());
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Admin admin = cluster.admin();
             awaitMetadataVersion(admin, release.metadataVersion());
             ReplicatedTopics.create(admin, NewTopic.of(TOPIC).withPartitions(3).withReplication(3));
-            if (release.hasBucket()) {
-                createQueueOnTieredTopic(admin);
-            }
+            createQueueOnTieredTopic(admin);
             try (RecordLoad load = RecordLoad.start(cluster, TOPIC, LoadShape.DEFAULT.of(0, RATE));
                     NamedLoad named = NamedLoad.start(cluster, 1);
-                    KafkaLoad kafka =
-                            release.speaksKafka() ? KafkaLoad.start(cluster, brokers.kafkaBootstrap()) : null) {
+                    KafkaLoad kafka = KafkaLoad.start(cluster, brokers.kafkaBootstrap())) {
+                // One broker is enough to hold the version back.
+                brokers.configure(1, "metadata.upgrade.auto=false");
                 for (int id : brokers.ids()) {
                     load.awaitAcknowledged(load.acknowledgedCount() + RATE, WAIT);
-                    brokers.stop(List.of(id));
-                    ReplicatedTopics.create(
-                            admin,
-                            NewTopic.of("without-" + id).withPartitions(2).withReplication(2));
-                    brokers.useTodays(id);
-                    brokers.restart(List.of(id));
-                    ReplicatedTopics.create(
-                            admin, NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
-                    if (release.hasBucket()) {
-                        commitAndReject(cluster, "job-" + id);
-                    }
-                    if (release.hasSchemas()) {
-                        registerSchema("subject-" + id);
-                    }
-                    if (id == brokers.ids().getFirst()) {
-                        if (!release.speaksKafka()) {
-                            refusesAnImport();
-                        }
-                        keepsTheMetadataVersion(release, id);
+                    upgradeAndUse(cluster, id);
+                    if (id == 1) {
+                        assertThat(operator.tries("metadata upgrade -b " + brokers.address(id))
+                                        .err())
+                                .contains("UNSUPPORTED_VERSION");
                     }
                 }
                 // Commands of the new build must still be such that the old one can read them.
                 admin.addPartitions("with-1", 3);
-                List<Integer> rolledBack =
-                        release.speaksKafka() ? TestSize.of(List.of(1), brokers.ids()) : brokers.ids();
+                assertThat(admin.describeCluster().metadataVersion()).isEqualTo(release.metadataVersion());
+                brokers.configure(1);
+                List<Integer> rolledBack = TestSize.of(List.of(1), brokers.ids());
                 replace(rolledBack, id -> brokers.use(id, release));
                 assertThat(admin.describeCluster().metadataVersion()).isEqualTo(release.metadataVersion());
-                brokers.withKafka();
+
                 replace(rolledBack, brokers::useTodays);
+                awaitMetadataVersion(admin, MetadataVersion.LATEST);
                 kafkasClientWritesToEachLeader();
-                if (!Feature.LOG_INVENTORY.isSupportedAt(release.metadataVersion())) {
-                    assertThat(brokers.ids()).noneMatch(this::hasInventory);
-                }
-                operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
-                Eventually.holds(
-                        WAIT,
-                        "the log directories are converted",
-                        () -> brokers.ids().stream().allMatch(this::hasInventory));
+
                 load.finish(WAIT);
                 named.finish(WAIT);
                 load.audit(cluster);
                 System.out.print(named.audit());
-                if (kafka != null) {
-                    System.out.println("Kafka's clients: " + kafka.finish(WAIT));
-                }
+                System.out.println("Kafka's clients: " + kafka.finish(WAIT));
             }
-            awaitMetadataVersion(admin, MetadataVersion.LATEST);
             assertThat(admin.listTopics())
                     .extracting(TopicListing::name)
-                    .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3")
-                    .doesNotContain("imported");
-            if (release.hasSchemas()) {
-                assertThat(operator.runs("schema list")).contains("subject-1", "subject-2", "subject-3");
-            }
-            if (release.hasBucket()) {
-                operator.runs("queue redrive work");
-                assertThat(work(cluster, 3, Delivery::ack)).containsExactlyInAnyOrder("job-1", "job-2", "job-3");
-                operator.sees("storage verify", "intact objects? with [1-9]");
-            }
+                    .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3");
+            assertThat(operator.runs("schema list")).contains("subject-1", "subject-2", "subject-3");
+            operator.runs("queue redrive work");
+            assertThat(work(cluster, 3, Delivery::ack)).containsExactlyInAnyOrder("job-1", "job-2", "job-3");
+            operator.sees("storage verify", "intact objects? with [1-9]");
         }
     }
 
-    private boolean hasInventory(int id) {
-        return Files.exists(brokers.logDirectory(id).resolve("log-inventory"));
+    private void upgradeAndUse(Lograft cluster, int id) throws IOException {
+        brokers.stop(List.of(id));
+        ReplicatedTopics.create(
+                cluster.admin(), NewTopic.of("without-" + id).withPartitions(2).withReplication(2));
+        brokers.useTodays(id);
+        brokers.restart(List.of(id));
+        ReplicatedTopics.create(
+                cluster.admin(), NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
+        commitAndReject(cluster, "job-" + id);
+        registerSchema("subject-" + id);
     }
 
-    /** Asks the only upgraded broker to raise it. Until a new metadata version follows the release, there is nothing to refuse. */
-    private void keepsTheMetadataVersion(Release release, int upgradedId) {
-        String upgrade = "metadata upgrade -b " + brokers.address(upgradedId);
-        if (release.metadataVersion() < MetadataVersion.LATEST) {
-            assertThat(operator.tries(upgrade).err()).contains("UNSUPPORTED_VERSION");
-        } else {
-            operator.sees(upgrade, "the metadata version is " + release.metadataVersion());
-        }
-    }
-
-    private String[] settings(Release release) throws IOException {
-        List<String> settings = new ArrayList<>(List.of("offsets.topic.num.partitions=2"));
-        if (release.hasBucket()) {
-            settings.addAll(List.of(
-                    "remote.storage.url=file://" + Files.createDirectory(directory.resolve("bucket")),
-                    "remote.storage.backup.interval.ms=2000",
-                    "transaction.state.log.num.partitions=2",
-                    "share.coordinator.state.topic.num.partitions=2"));
-        }
-        return settings.toArray(String[]::new);
+    private String[] settings() throws IOException {
+        return new String[] {
+            "offsets.topic.num.partitions=2",
+            "remote.storage.url=file://" + Files.createDirectory(directory.resolve("bucket")),
+            "remote.storage.backup.interval.ms=2000",
+            "transaction.state.log.num.partitions=2",
+            "share.coordinator.state.topic.num.partitions=2"
+        };
     }
 
     private void createQueueOnTieredTopic(Admin admin) {
@@ -247,14 +199,5 @@ class RollingUpgradeTest {
             installer.accept(id);
             brokers.restart(List.of(id));
         }
-    }
-
-    /** The brokers of before do not know what it asks of them. */
-    private void refusesAnImport() throws IOException {
-        Path kafka = directory.resolve("kafka");
-        Files.createDirectories(kafka.resolve("imported-0"));
-        Files.createFile(kafka.resolve("imported-0/00000000000000000000.log"));
-        assertThat(operator.tries("kafka import", kafka.toString()).err())
-                .contains("UNSUPPORTED_VERSION: the cluster's metadata version");
     }
 }

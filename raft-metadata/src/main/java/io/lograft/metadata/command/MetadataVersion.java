@@ -5,7 +5,7 @@ package io.lograft.metadata.command;
  * decides which {@link Feature}s it may use. It can be raised once all voters and all live brokers support the new one.
  */
 public final class MetadataVersion {
-    /** Every cluster is formed with this version, so that a voter of any build can take part. */
+    /** Every cluster's log begins with this version. */
     public static final int FIRST = 1;
 
     /** The lowest version at which brokers serve. A cluster below it is raised first. */
@@ -15,4 +15,11 @@ public final class MetadataVersion {
     public static final int LATEST = 11;
 
     private MetadataVersion() {}
+
+    /** Explains why this build cannot join a running cluster below {@link #OLDEST_SERVED}, and how to upgrade that. */
+    public static String describeTooOld(int version) {
+        return "the cluster runs at metadata version " + version + ", and this version of Lograft joins only at "
+                + OLDEST_SERVED + " or later. Either stop all brokers, and then start them with this version."
+                + " Or, without downtime, first upgrade each broker to 0.8.0, and run \"lograft metadata upgrade\"";
+    }
 }

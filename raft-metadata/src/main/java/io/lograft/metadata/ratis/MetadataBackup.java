@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -59,14 +60,12 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
     /** Reads a backup from a stream. The name is used in error messages. */
     public static MetadataBackup read(String name, InputStream raw) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
-            if (!in.readUTF().equals(MAGIC)) {
-                throw new ZipException("other content");
-            }
+            requireMagic(in);
             long timeMs = in.readLong();
             long index = in.readLong();
             List<byte[]> encoded = new ArrayList<>();
             for (int left = in.readInt(); left > 0; left--) {
-                encoded.add(in.readNBytes(Math.max(0, in.readInt())));
+                encoded.add(readRecord(in));
             }
             // The checksum is verified at the end of the stream, so before any record is believed.
             if (in.read() >= 0) {
@@ -82,5 +81,35 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
         } catch (UnknownMetadataFormatException later) {
             throw new IOException(name + ": " + later.getMessage(), later);
         }
+    }
+
+    /**
+     * Returns the metadata version of a backup, or empty if the file is missing or unreadable. It reads only the first
+     * records, so it is quick for any number of partitions.
+     */
+    public static OptionalInt versionOf(Path file) {
+        try (InputStream raw = Files.newInputStream(file);
+                DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
+            requireMagic(in);
+            in.skipNBytes(2 * Long.BYTES);
+            for (int left = in.readInt(); left > 0; left--) {
+                if (MetadataRecordCodec.fromBytes(readRecord(in)) instanceof MetadataRecord.ClusterRecord cluster) {
+                    return OptionalInt.of(cluster.metadataVersion());
+                }
+            }
+            return OptionalInt.empty();
+        } catch (IOException | UnknownMetadataFormatException | IllegalArgumentException unreadable) {
+            return OptionalInt.empty();
+        }
+    }
+
+    private static void requireMagic(DataInputStream in) throws IOException {
+        if (!in.readUTF().equals(MAGIC)) {
+            throw new ZipException("other content");
+        }
+    }
+
+    private static byte[] readRecord(DataInputStream in) throws IOException {
+        return in.readNBytes(Math.max(0, in.readInt()));
     }
 }

@@ -518,9 +518,19 @@ public final class MetadataQuorum implements AutoCloseable {
         return admin.checkpoint();
     }
 
-    /** The command that a first controller forms the cluster with. */
-    MetadataCommand.FormCluster formCluster() {
-        return new MetadataCommand.FormCluster(clusterId(), MetadataVersion.FIRST);
+    /**
+     * Returns the next command that a leader must commit before it may be the controller: it forms a new cluster, and
+     * raises the metadata version to the oldest at which brokers serve. So no other command is decided at an older one.
+     */
+    Optional<MetadataCommand> preparation() {
+        ClusterImage image = image();
+        if (image.clusterId().isEmpty()) {
+            return Optional.of(new MetadataCommand.FormCluster(clusterId(), MetadataVersion.FIRST));
+        }
+        boolean isNewCluster = image.brokers().isEmpty();
+        return image.metadataVersion() < MetadataVersion.OLDEST_SERVED
+                ? Optional.of(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.OLDEST_SERVED, isNewCluster))
+                : Optional.empty();
     }
 
     /** Stops the voter; the listeners hear of lost leadership, if any, and nothing afterwards. */

@@ -3,6 +3,7 @@ package io.lograft.metadata.ratis;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.FutureErrors;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * Notifications from the Raft library (Ratis) arrive on several threads in any order. So a notification only triggers a
  * check of the server's current state, as a timer also does.
  *
- * <p>The monitor also appends a periodic no-op entry, triggers metadata checkpoints, initializes a new cluster on its
- * first controller, reconnects to unresponsive voters, and gives up leadership if the local disk hangs.
+ * <p>The monitor also appends a periodic no-op entry, triggers metadata checkpoints, prepares the metadata of a new or
+ * an old cluster, reconnects to unresponsive voters, and gives up leadership if the local disk hangs.
  *
  * <p>Owned by: its own thread. Any thread may call {@link #checkSoon} and {@link #isController}.
  */
@@ -44,7 +45,7 @@ final class RaftLeadershipMonitor implements AutoCloseable {
     private final RaftLeaderStallDetector stallDetector = new RaftLeaderStallDetector();
     private long leaderSeenMs;
     private long unstuckSeenMs;
-    private boolean isForming;
+    private boolean isPreparing;
     private VoterSet publishedVoters = VoterSet.UNKNOWN;
 
     RaftLeadershipMonitor(MetadataQuorum quorum, RaftLeadershipListener listener, QuorumTimings timings) {
@@ -157,8 +158,9 @@ final class RaftLeadershipMonitor implements AutoCloseable {
             var unused = quorum.transferLeadership(TRANSFER_TIMEOUT_MS);
             return;
         }
-        if (quorum.image().clusterId().isEmpty()) {
-            formCluster();
+        Optional<MetadataCommand> preparation = quorum.preparation();
+        if (preparation.isPresent()) {
+            prepare(preparation.get());
             return;
         }
         LOG.info("controller of term {}, with {}", termNow, quorum.image());
@@ -178,26 +180,27 @@ final class RaftLeadershipMonitor implements AutoCloseable {
                 });
     }
 
-    private void formCluster() {
-        if (isForming) {
+    private void prepare(MetadataCommand command) {
+        if (isPreparing) {
             return;
         }
-        isForming = true;
-        quorum.submit(quorum.formCluster()).whenComplete((reply, failure) -> {
+        isPreparing = true;
+        LOG.info("preparing the metadata: {}", command);
+        quorum.submit(command).whenComplete((reply, failure) -> {
             try {
-                thread.execute(() -> guarded(() -> formed(reply, failure)));
+                thread.execute(() -> guarded(() -> prepared(reply, failure)));
             } catch (RejectedExecutionException closed) {
-                LOG.debug("closed while the cluster was formed", closed);
+                LOG.debug("closed while the metadata was prepared", closed);
             }
         });
     }
 
-    private void formed(MetadataCommandReply reply, Throwable failure) {
-        isForming = false;
+    private void prepared(MetadataCommandReply reply, Throwable failure) {
+        isPreparing = false;
         if (failure == null && reply.isOk()) {
             check();
         } else {
-            LOG.warn("cannot form the cluster yet: {}", failure == null ? reply : failure);
+            LOG.warn("cannot prepare the metadata yet: {}", failure == null ? reply : failure);
         }
     }
 

@@ -61,5 +61,11 @@ public final class QuorumSettingTable {
             .byDefault(20_000)
             .described("After how many entries of the Raft log a voter takes a snapshot of the metadata.");
 
+    public static final Setting<Boolean> UPGRADE_AUTO = ROWS.broker("metadata.upgrade.auto", flag())
+            .byDefault(true)
+            .described("Whether the metadata version rises by itself once all brokers support a new one. After that,"
+                    + " you cannot roll back. If any running broker has false, the version stays until you run"
+                    + " \"lograft metadata upgrade\".");
+
     private QuorumSettingTable() {}
 }

@@ -57,6 +57,17 @@ class MetadataBackupTest {
     }
 
     @Test
+    void itsVersionIsReadAloneAndIsUnknownForAnyOtherFile() throws IOException {
+        Path file = directory.resolve("backup");
+        assertThat(MetadataBackup.versionOf(file)).isEmpty();
+        assertThat(MetadataBackup.versionOf(Files.writeString(file, "text"))).isEmpty();
+
+        Files.write(file, new MetadataBackup(world.image(), 99).toBytes());
+
+        assertThat(MetadataBackup.versionOf(file)).hasValue(world.image().metadataVersion());
+    }
+
+    @Test
     void aFileThatIsCutOrChangedIsRefused() {
         byte[] whole = new MetadataBackup(world.image(), 99).toBytes();
         int gzipHeaderBytes = 10;

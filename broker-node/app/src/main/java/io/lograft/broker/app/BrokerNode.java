@@ -337,9 +337,10 @@ public final class BrokerNode implements AutoCloseable {
         controller.start(new ControllerNode.Bootstrap(
                 config.metadata().bootstrap(), config.metadata().foundsAlone()));
         kafka.openWhenUnfenced(threads.workers("listeners", 1), fatal);
-        FoundingWait founding = new FoundingWait(member.loop());
-        member.session().addListener(founding);
-        member.start(CompletableFuture.allOf(announcer.roleKnown(), founding.ended()));
+        CompletableFuture<Void> mayWrite = new BrokerDirectoryLayout(config).mayBelongToOldCluster()
+                ? member.firstMetadata()
+                : CompletableFuture.completedFuture(null);
+        member.start(mayWrite, announcer.roleKnown());
         new BrokerStartWaitReporter(member.readiness(), knownVoters::all, member.loop(), LOG::warn).start();
     }
 

@@ -128,7 +128,6 @@ final class MonitoringWiring {
                         findings::sinceMs,
                         observer::damagedReplicas),
                 parts.clientCommands(),
-                security::upgradeBlockedReason,
                 peers,
                 new GiveUpRangeHandler(state, repairs, schemas::skipIdsOfDamagedRecords, peers, eventLog),
                 worker);

@@ -6,7 +6,6 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
@@ -57,7 +56,7 @@ final class BrokerSessionRegistrar {
                             + " Only if all voters have lost their metadata for good, run lograft metadata recover");
             return;
         }
-        int version = Math.max(MetadataVersion.FIRST, request.getMetadataVersion());
+        int version = request.getMetadataVersion();
         if (version < runtime.image().metadataVersion()) {
             peer.close(
                     ErrorCode.UNSUPPORTED_VERSION,
@@ -66,7 +65,7 @@ final class BrokerSessionRegistrar {
                             + " supports only versions up to " + version + ": start it with a later build of Lograft");
             return;
         }
-        peer.setMetadataVersion(version);
+        peer.recordVersion(request);
         BrokerId id = new BrokerId(request.getBrokerId());
         UUID incarnation = uuid(request.getIncarnationId().asReadOnlyByteBuffer());
         List<DirectoryId> directories =

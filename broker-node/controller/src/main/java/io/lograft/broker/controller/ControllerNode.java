@@ -80,7 +80,7 @@ public final class ControllerNode implements AutoCloseable {
         this.status = new LocalVoterStatus(self, this::quorum);
         this.voter = new LocalVoter(config, loop, starter, runtime, announcer, status, fatal);
         BootstrapClusterSearch search = new BootstrapClusterSearch(config, transport, localBroker, voter, status);
-        this.startup = new VoterStartup(config, transport, starter, runtime, search, voter, status, fatal);
+        this.startup = new VoterStartup(config, transport, starter, search, voter, status, fatal);
         LocalNodeInfo node = new LocalNodeInfo(config, localBroker, voter, status, search);
         this.service = new ControllerServiceApi(self, loop, runtime, registrations, node);
         VoterChangeExecutor changes = new VoterChangeExecutor(self, loop, channels::channelTo, runtime::image);

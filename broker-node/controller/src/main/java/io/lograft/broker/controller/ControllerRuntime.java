@@ -112,11 +112,6 @@ final class ControllerRuntime implements MetadataCommitListener {
         versions.start(loop);
     }
 
-    /** This process takes part in forming the quorum. Any thread. */
-    void founded() {
-        versions.founded();
-    }
-
     /** The quorum runs from now on. Any thread. */
     void quorumStarted(MetadataQuorumAccess started) {
         quorum = started;
@@ -403,6 +398,14 @@ final class ControllerRuntime implements MetadataCommitListener {
         return known;
     }
 
+    /** Returns the brokers with a session that do not want the metadata version to rise by itself. */
+    List<BrokerId> versionHolders() {
+        return sessions.keySet().stream()
+                .filter(broker -> sessions.get(broker).holdsMetadataVersion())
+                .sorted()
+                .toList();
+    }
+
     /** Runs the callback once this broker is the controller, or when the wait times out. */
     void whenController(long waitMs, Runnable respond) {
         if (isController) {
@@ -502,7 +505,7 @@ final class ControllerRuntime implements MetadataCommitListener {
                         .build());
         greeting.get().ifPresent(peer::send);
         peer.sendImage(image, isResumed ? knownIndex : -1);
-        // At once, so that a new cluster has its version before its last broker is ready.
+        // At once, so that the cluster has its version before its last broker is ready.
         versions.raiseOrOffer();
     }
 

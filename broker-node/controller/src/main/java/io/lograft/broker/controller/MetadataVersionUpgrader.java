@@ -4,9 +4,12 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,16 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's metadata version once {@link MetadataUpgradeChecker} allows it. A new cluster has no earlier
- * build to roll back to, and takes the latest version automatically. An existing cluster is upgraded only at an
- * operator's request. Owned by: controller loop.
+ * Raises the cluster's metadata version as soon as {@link MetadataUpgradeChecker} allows it. If a broker has {@code
+ * metadata.upgrade.auto=false}, it waits for an operator's request. Owned by: controller loop.
  */
 final class MetadataVersionUpgrader {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataVersionUpgrader.class);
     private static final long TICK_MS = 1_000;
 
     private final ControllerRuntime controller;
-    private volatile boolean isFounder;
     private final Set<InternalTopic> takenNames = EnumSet.noneOf(InternalTopic.class);
     private boolean isOffered;
 
@@ -35,15 +36,7 @@ final class MetadataVersionUpgrader {
         loop.scheduleEvery(TICK_MS, this::raiseOrOffer);
     }
 
-    /** This process takes part in forming the quorum. Any thread. */
-    void founded() {
-        isFounder = true;
-    }
-
-    /**
-     * Upgrades a new cluster if all brokers support a later version. In any other cluster, logs once that an upgrade is
-     * possible.
-     */
+    /** Raises the version if all brokers support the latest one, or logs once which of them hold it back. */
     void raiseOrOffer() {
         warnOfTakenNames();
         int present = controller.image().metadataVersion();
@@ -52,14 +45,19 @@ final class MetadataVersionUpgrader {
                 || blockedReason(MetadataVersion.LATEST).isPresent()) {
             return;
         }
-        if (isFounder) {
-            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
+        List<BrokerId> holders = controller.versionHolders();
+        if (holders.isEmpty()) {
+            LOG.info("raising the metadata version from {} to {}", present, MetadataVersion.LATEST);
+            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
         } else if (!isOffered) {
             isOffered = true;
             LOG.warn(
-                    "all brokers know metadata version {}, the cluster has {}; when you no longer need to roll back, run: lograft metadata upgrade",
+                    "all brokers know metadata version {}, but brokers {} keep the cluster at {} with {}=false. When you no"
+                            + " longer need to roll back, run: lograft metadata upgrade",
                     MetadataVersion.LATEST,
-                    present);
+                    holders,
+                    present,
+                    QuorumSettingTable.UPGRADE_AUTO.key());
         }
     }
 

@@ -8,9 +8,9 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.SessionRequest;
 import io.lograft.proto.v1.SessionResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
@@ -26,7 +26,8 @@ final class SessionStreamToBroker {
 
     private final ServerCallStreamObserver<SessionResponse> observer;
     private BrokerRef ref;
-    private int metadataVersion = MetadataVersion.FIRST;
+    private int metadataVersion;
+    private boolean holdsMetadataVersion;
     private long sentIndex = -1;
     private int unread;
     private boolean isRegistering;
@@ -57,8 +58,13 @@ final class SessionStreamToBroker {
         return metadataVersion;
     }
 
-    void setMetadataVersion(int version) {
-        metadataVersion = version;
+    boolean holdsMetadataVersion() {
+        return holdsMetadataVersion;
+    }
+
+    void recordVersion(SessionRequest.Register request) {
+        metadataVersion = request.getMetadataVersion();
+        holdsMetadataVersion = request.getHoldsMetadataVersion();
     }
 
     void registered(BrokerRef registration, SessionResponse.Registered response) {

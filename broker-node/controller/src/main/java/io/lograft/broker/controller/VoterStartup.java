@@ -29,7 +29,6 @@ final class VoterStartup {
     private final QuorumConfig config;
     private final GrpcTransport transport;
     private final BlockingTaskPool starter;
-    private final ControllerRuntime runtime;
     private final BootstrapClusterSearch search;
     private final LocalVoter voter;
     private final LocalVoterStatus status;
@@ -40,7 +39,6 @@ final class VoterStartup {
             QuorumConfig config,
             GrpcTransport transport,
             BlockingTaskPool starter,
-            ControllerRuntime runtime,
             BootstrapClusterSearch search,
             LocalVoter voter,
             LocalVoterStatus status,
@@ -48,7 +46,6 @@ final class VoterStartup {
         this.config = config;
         this.transport = transport;
         this.starter = starter;
-        this.runtime = runtime;
         this.search = search;
         this.voter = voter;
         this.status = status;
@@ -111,10 +108,7 @@ final class VoterStartup {
                 switch (new QuorumFormationPoller(
                                 config, directory, transport, voter::isClosed, status::formationBlocked)
                         .run()) {
-                    case QuorumFormation.Outcome.Formed formed -> {
-                        formation = Optional.of(formed.voters());
-                        runtime.founded();
-                    }
+                    case QuorumFormation.Outcome.Formed formed -> formation = Optional.of(formed.voters());
                     case QuorumFormation.Outcome.Outside outside -> status.continueAsNonVoter(outside.reason());
                     case QuorumFormation.Outcome.Waiting closed -> {}
                 }

@@ -440,6 +440,7 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
                 .addAllDirectoryIds(directories.ids())
                 .setHasOfflineDirectories(!directories.isComplete())
                 .setMetadataVersion(MetadataVersion.LATEST)
+                .setHoldsMetadataVersion(config.holdsMetadataVersion())
                 .setBrokerEpoch(register.brokerEpoch())
                 .setKnownIndex(imageTracker.image().index())
                 .build();
@@ -513,6 +514,8 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
                 drop("its metadata does not follow this broker's at index "
                         + imageTracker.image().index());
             case DIVERGED -> stopAsDiverged();
+            case TOO_OLD ->
+                driver.on(new BrokerSessionEvent.StreamFailed(ErrorCode.UNSUPPORTED_VERSION, imageTracker.fault()));
             case MALFORMED -> drop("this build cannot read its metadata: " + imageTracker.fault());
         }
     }

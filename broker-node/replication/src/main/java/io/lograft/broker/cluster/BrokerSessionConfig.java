@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  * @param directories supplies the log directories for each registration
  * @param clusterId read from the log directories; empty if they are new
  * @param voters the voters to query for the controller
+ * @param holdsMetadataVersion whether the metadata version may rise only at an operator's request
  */
 public record BrokerSessionConfig(
         BrokerId broker,
@@ -27,6 +28,7 @@ public record BrokerSessionConfig(
         Supplier<Directories> directories,
         String clusterId,
         List<VoterAddress> voters,
+        boolean holdsMetadataVersion,
         Limits limits) {
     public BrokerSessionConfig {
         voters = List.copyOf(voters);
@@ -52,6 +54,7 @@ public record BrokerSessionConfig(
                 () -> new Directories(directories, true),
                 clusterId,
                 voters,
+                false,
                 limits);
     }
 

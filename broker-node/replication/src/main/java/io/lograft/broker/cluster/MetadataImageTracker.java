@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.SessionResponse;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ final class MetadataImageTracker {
         OUT_OF_STEP,
         /** The controller lacks changes that this image has, and has made others in their place. */
         DIVERGED,
+        /** The cluster runs at a metadata version at which this build does not serve; {@link #fault} explains that. */
+        TOO_OLD,
         /** The message cannot be decoded; {@link #fault} has the reason. */
         MALFORMED
     }
@@ -73,7 +76,7 @@ final class MetadataImageTracker {
         parts.clear();
     }
 
-    /** The fault of the last message that could not be read. */
+    /** The fault of the last message that could not be used. */
     String fault() {
         return fault;
     }
@@ -103,6 +106,10 @@ final class MetadataImageTracker {
         }
         ClusterImage whole = ClusterImage.empty().apply(part.getIndex(), List.copyOf(parts));
         parts.clear();
+        if (whole.metadataVersion() < MetadataVersion.OLDEST_SERVED) {
+            fault = MetadataVersion.describeTooOld(whole.metadataVersion());
+            return Outcome.TOO_OLD;
+        }
         if (MetadataDivergence.between(image, whole).isPresent()) {
             return Outcome.DIVERGED;
         }

@@ -9,9 +9,12 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,6 +78,7 @@ final class StrangeControllerTest {
     private final Queue<Throwable> fatal = new ConcurrentLinkedQueue<>();
     private final AtomicInteger questions = new AtomicInteger();
     private final AtomicInteger sessions = new AtomicInteger();
+    private final CompletableFuture<SessionResponse> laterImage = new CompletableFuture<>();
     private final GrpcTransport transport = new GrpcTransport(1);
     private final EventLoop loop = new EventLoop("metadata", Clock.SYSTEM, 1_000, fatal::add);
     private Server server;
@@ -140,6 +145,22 @@ final class StrangeControllerTest {
         assertThat(fatal).isEmpty();
     }
 
+    @Test
+    void theMetadataOfAnOldClusterEndsTheBrokerBeforeItIsUsed() throws Exception {
+        MetadataRecord old = new MetadataRecord.ClusterRecord("c", MetadataVersion.OLDEST_SERVED - 1, false, false);
+        laterImage.complete(SessionResponse.newBuilder()
+                .setImagePart(SessionResponse.ImagePart.newBuilder()
+                        .setIndex(9)
+                        .setLast(true)
+                        .addRecords(ByteString.copyFrom(MetadataRecordCodec.toBytes(old))))
+                .build());
+
+        TestCluster.await("the broker is refused", () -> !fatal.isEmpty());
+
+        assertThat(fatal).singleElement().asString().contains("UNSUPPORTED_VERSION", "stop all brokers");
+        assertThat(session.image().index()).isZero();
+    }
+
     private final class Strange extends ControllerServiceGrpc.ControllerServiceImplBase {
         @Override
         public void findController(FindControllerRequest request, StreamObserver<FindControllerResponse> client) {
@@ -171,6 +192,8 @@ final class StrangeControllerTest {
                         client.onNext(REGISTERED);
                         if (number < STRANGE.size()) {
                             client.onNext(STRANGE.get(number));
+                        } else {
+                            laterImage.thenAccept(client::onNext);
                         }
                     }
                 }

@@ -164,6 +164,7 @@ public final class SimProcess implements SimThreads.Processor {
                 storages::registration,
                 storages.clusterId(),
                 VOTERS,
+                false,
                 BrokerSessionConfig.Limits.STANDARD);
         return new BrokerReplicationStack.Settings(
                 session,

@@ -5,6 +5,10 @@ import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.access.login.JwtAuthenticator;
 import io.lograft.broker.console.ConsoleSignOn;
 import io.lograft.broker.transport.TlsVersionsAndCiphers;
+import io.lograft.client.Credentials;
+import io.lograft.model.BrokerId;
+import io.lograft.wire.CallHeaders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -29,4 +33,19 @@ public record SecurityConfig(
         Optional<JwtAuthenticator.Settings> tokens,
         Optional<ConsoleSignOn> consoleSignOn,
         SaslConfig sasl,
-        TlsVersionsAndCiphers tls) {}
+        TlsVersionsAndCiphers tls) {
+
+    /** Returns the directory of this broker's certificates. On one machine, all brokers may be given that of {@code security init}. */
+    public Optional<Path> directoryOf(BrokerId broker) {
+        return directory.map(named -> Optional.of(named.resolve("broker-" + broker))
+                .filter(Files::isDirectory)
+                .orElse(named));
+    }
+
+    /** Returns the credentials with which an SDK client authenticates as this broker. */
+    public Credentials credentialsOf(BrokerId broker) {
+        return mode == SecurityMode.REQUIRED
+                ? Credentials.of(directoryOf(broker).orElseThrow())
+                : Credentials.none().withHeader(CallHeaders.PLAINTEXT_BROKER.name(), broker.toString());
+    }
+}

@@ -5,8 +5,11 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.MetadataQuorumConfig;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.app.process.ProcessIdentity;
+import io.lograft.broker.host.MetadataCopyFile;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
 import java.io.IOException;
@@ -21,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -109,6 +113,22 @@ public final class BrokerDirectoryLayout {
     /** Returns true if a broker has used this directory for its logs. */
     public static boolean isLogDirectory(Path directory) {
         return DirectoryKind.of(directory) == DirectoryKind.LOGS;
+    }
+
+    /** Returns the highest metadata version that a log directory has seen. Those of Lograft 0.6.0 or earlier do not tell. */
+    public OptionalInt storedMetadataVersion() {
+        return config.storage().directories().stream()
+                .flatMapToInt(directory -> MetadataBackup.versionOf(directory.resolve(MetadataCopyFile.NAME)).stream())
+                .max();
+    }
+
+    /**
+     * Returns true if the log directories have been used, but not provably at a metadata version at which this build
+     * serves. The operator may then still need them for an older build, which cannot read what this one writes.
+     */
+    public boolean mayBelongToOldCluster() {
+        return config.storage().directories().stream().anyMatch(BrokerDirectoryLayout::isLogDirectory)
+                && storedMetadataVersion().orElse(MetadataVersion.FIRST) < MetadataVersion.OLDEST_SERVED;
     }
 
     /** Returns the absolute path, without symbolic links if it exists. */

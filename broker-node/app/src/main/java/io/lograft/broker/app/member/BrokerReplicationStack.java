@@ -147,6 +147,7 @@ public final class BrokerReplicationStack {
     private final BrokerStartup startup;
     private final PeerReachabilityMonitor links;
     private final BrokerHealthSampler vitals;
+    private volatile CompletableFuture<Void> mayWrite = new CompletableFuture<>();
 
     /** Joins the parts; nothing is recovered or sent before {@link #start}. */
     public BrokerReplicationStack(Settings settings, Environment environment, Interceptors interceptors) {
@@ -310,13 +311,31 @@ public final class BrokerReplicationStack {
 
     /** Recovers the logs, registers with the controller, and requests unfencing. */
     public void start() {
-        start(CompletableFuture.completedFuture(null));
+        start(CompletableFuture.completedFuture(null), CompletableFuture.completedFuture(null));
     }
 
-    /** Recovers the logs and registers, but requests unfencing only once {@code mayJoin} completes. */
-    public void start(CompletableFuture<Void> mayJoin) {
+    /**
+     * Registers with the controller. It recovers the logs once {@code mayWrite} completes, and requests unfencing once
+     * {@code mayJoin} does.
+     */
+    public void start(CompletableFuture<Void> mayWrite, CompletableFuture<Void> mayJoin) {
+        this.mayWrite = mayWrite;
         vitals.start();
-        startup.begin(settings.defaults().log(), mayJoin);
+        startup.begin(settings.defaults().log(), mayWrite, mayJoin);
+        mayWrite.thenRun(this::startMaintenance);
+    }
+
+    /**
+     * Completes when the session has its first metadata, which proves that the cluster is at a version at which this build
+     * serves. To be called before {@link #start}, so that the recovery is queued before any replica is.
+     */
+    public CompletableFuture<Void> firstMetadata() {
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+        session.addListener((before, now, records) -> arrived.complete(null));
+        return arrived;
+    }
+
+    private void startMaintenance() {
         loop.scheduleEvery(settings.maintenance().checkpointMs(), hosts::checkpoint);
         long unclaimedMs = settings.maintenance().unclaimedRetentionMs();
         loop.scheduleEvery(Math.clamp(unclaimedMs, 1_000, 60_000), () -> {
@@ -345,6 +364,9 @@ public final class BrokerReplicationStack {
         repairs.stop();
         moves.close();
         leaders.close();
+        if (mayWrite.cancel(false)) {
+            return CompletableFuture.completedFuture(null);
+        }
         // The write is queued before the logs are closed, on the same threads.
         var unused = metadataCopies.write();
         return replicas.stopCleanly();

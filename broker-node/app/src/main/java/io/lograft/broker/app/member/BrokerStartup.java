@@ -108,14 +108,20 @@ final class BrokerStartup implements MetadataImageListener {
      * Starts log recovery and the controller session. Any thread may call this.
      *
      * @param logConfig the configuration for logs whose topic is not known yet
+     * @param mayWrite the recovery, which is the first to change the log directories, begins once this completes
      * @param mayJoin the broker requests unfencing only once this completes
      */
-    void begin(LogConfig logConfig, CompletableFuture<Void> mayJoin) {
+    void begin(LogConfig logConfig, CompletableFuture<Void> mayWrite, CompletableFuture<Void> mayJoin) {
         this.mayJoin = mayJoin;
         this.logConfig = logConfig;
         // This listener comes first, so that the unfencing is stored before a replica runs and can join an ISR.
         session.addListener(this);
         session.addListener(feed);
+        mayWrite.thenRun(this::recover);
+        session.start();
+    }
+
+    private void recover() {
         long startMs = loop.clock().nowMs();
         replicas.recover(logConfig);
         readiness.recovering(replicas.recovered());
@@ -129,7 +135,6 @@ final class BrokerStartup implements MetadataImageListener {
                                 .mapToInt(directory -> directory.damaged().size())
                                 .sum(),
                         loop.clock().nowMs() - startMs));
-        session.start();
     }
 
     /** Topic name and partition number. */

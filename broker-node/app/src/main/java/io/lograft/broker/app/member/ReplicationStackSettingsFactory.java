@@ -14,6 +14,7 @@ import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.QuorumSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -85,6 +86,7 @@ public final class ReplicationStackSettingsFactory {
                 storages::registration,
                 storages.clusterId(),
                 voters,
+                !settings.get(QuorumSettingTable.UPGRADE_AUTO),
                 new BrokerSessionConfig.Limits(
                         settings.get(ReplicationSettingTable.HEARTBEAT_INTERVAL).toMillis(),
                         config.sessionTimeout().toMillis(),

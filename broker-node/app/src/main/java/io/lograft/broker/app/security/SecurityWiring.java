@@ -56,9 +56,7 @@ import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterTls;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.proto.v1.BrokerProtection;
-import io.lograft.wire.CallHeaders;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
@@ -74,7 +72,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates and connects a broker's TLS, authentication, authorization, quotas and audit log. A broker without security
@@ -119,18 +116,10 @@ public final class SecurityWiring implements AutoCloseable {
         this.config = config;
         SecurityConfig security = config.security();
         mode = security.mode();
-        // On one machine all brokers may be given the directory of "security init" itself.
-        directory = security.directory()
-                .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
-                        .filter(Files::isDirectory)
-                        .orElse(named));
+        directory = security.directoryOf(config.brokerId());
         certificates = directory.isPresent() ? Optional.of(read(directory.get(), config)) : Optional.empty();
-        certificateAuth = certificates.map(
-                own -> new CertificateAuthenticator(own, security.subjectNames(), image, Clock.SYSTEM));
-        certificateAuth
-                .flatMap(CertificateAuthenticator::adviceOnNames)
-                .ifPresent(
-                        advice -> LoggerFactory.getLogger(SecurityWiring.class).warn("{}", advice));
+        certificateAuth =
+                certificates.map(own -> new CertificateAuthenticator(own, security.subjectNames(), Clock.SYSTEM));
         auditOutput = directory.isPresent()
                 ? Optional.of(new AsyncAuditSink(new BrokerDirectoryLayout(config).auditFile()))
                 : Optional.empty();
@@ -283,16 +272,6 @@ public final class SecurityWiring implements AutoCloseable {
                 authorizer, new UserAclQuotaChangeService(controller), barrier, statusPoller::pollAll, sessions::serve);
     }
 
-    /** Why the metadata version must not be raised yet, by the first broker that knows a reason. */
-    public CompletableFuture<Optional<String>> upgradeBlockedReason() {
-        return statusPoller
-                .pollAll()
-                .thenApply(brokers -> brokers.stream()
-                        .filter(broker -> !broker.getUpgradeObstacle().isEmpty())
-                        .map(broker -> "at broker " + broker.getBrokerId() + ", " + broker.getUpgradeObstacle())
-                        .findFirst());
-    }
-
     public KafkaChannelInitializer kafkaConnections(HeapBudget heap) {
         MemoryBudgetCategory requests = MemoryBudgetCategory.KAFKA_REQUESTS;
         return new KafkaChannelInitializer(heap.plan().bytes(requests), heap.account(requests), sasl.mechanisms(), tls);
@@ -300,12 +279,7 @@ public final class SecurityWiring implements AutoCloseable {
 
     /** Returns the credentials with which internal SDK clients authenticate as this broker. */
     public Credentials credentials() {
-        return mode == SecurityMode.REQUIRED
-                ? Credentials.of(directory.orElseThrow())
-                : Credentials.none()
-                        .withHeader(
-                                CallHeaders.PLAINTEXT_BROKER.name(),
-                                config.brokerId().toString());
+        return config.security().credentialsOf(config.brokerId());
     }
 
     /**
@@ -398,9 +372,6 @@ public final class SecurityWiring implements AutoCloseable {
                 // The health checks are public, so only this response names users.
                 .setNote(joined(
                         note(), certificateAuth.map(auth -> auth.users().note()).orElse("")))
-                .setUpgradeObstacle(certificateAuth
-                        .flatMap(CertificateAuthenticator::upgradeBlockedReason)
-                        .orElse(""))
                 .addAllAnonymousHosts(authorizer.anonymousHosts())
                 .addAllPlaintextClients(sasl.plaintextClients())
                 .build();

@@ -1,7 +1,6 @@
 package io.lograft.broker.access.login;
 
 import io.lograft.access.Names;
-import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallCredential;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
@@ -9,9 +8,6 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.client.tls.Authorities;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.Failure;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -37,64 +32,18 @@ public final class CertificateAuthenticator {
     private static final Duration RECHECK_INTERVAL = Duration.ofHours(1);
 
     private static final long USERS_LOG_MS = 3_600_000;
-    private static final String CHOOSE_NAMES = "Set ssl.principal.mapping.rules on every broker: a rule such as"
-            + " RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT keeps common names, and DEFAULT alone chooses whole subjects";
 
     private final BrokerCertificates certificates;
     private final CertificateSubjectMapper subjectNames;
-    private final Supplier<ClusterImage> image;
     private final Clock clock;
     private final UserCertificateExpiryTracker users = new UserCertificateExpiryTracker();
     private long usersQuietUntilMs = Long.MIN_VALUE;
 
     public CertificateAuthenticator(
-            BrokerCertificates certificates,
-            CertificateSubjectMapper subjectNames,
-            Supplier<ClusterImage> image,
-            Clock clock) {
+            BrokerCertificates certificates, CertificateSubjectMapper subjectNames, Clock clock) {
         this.certificates = certificates;
         this.subjectNames = subjectNames;
-        this.image = image;
         this.clock = clock;
-    }
-
-    /** Returns a warning if {@code ca.crt} contains a custom CA and no principal mapping rules are set. */
-    public Optional<String> adviceOnNames() {
-        return authorityWithoutRules()
-                .map(authority -> "users with a certificate of " + authority
-                        + " are named by their common name at metadata version " + Feature.ACCESS_CONTROL.version()
-                        + " (Lograft 0.2.0), and otherwise by their whole subject, such as User:CN=admin,O=Shop. "
-                        + CHOOSE_NAMES);
-    }
-
-    /** Returns why the metadata version must not be raised yet, if that would change the names of certificate users. */
-    public Optional<String> upgradeBlockedReason() {
-        return authorityWithoutRules()
-                .filter(any -> keepsCommonNames())
-                .map(authority -> "users with a certificate of " + authority
-                        + " would be named by their whole subject instead of their common name, and lose their rights. "
-                        + CHOOSE_NAMES);
-    }
-
-    private Optional<String> authorityWithoutRules() {
-        return certificates.content().authorities().certificates().stream()
-                .filter(authority -> !hasRules() && !Certificates.isLograftAuthority(authority))
-                .map(authority -> authority.getSubjectX500Principal().getName())
-                .findFirst();
-    }
-
-    private boolean hasRules() {
-        return !subjectNames.equals(CertificateSubjectMapper.WHOLE_SUBJECT);
-    }
-
-    /**
-     * Lograft 0.2.0 knows all users of {@code ca.crt} by their common name. Earlier metadata versions do not count,
-     * because every new cluster begins with the first one.
-     */
-    private boolean keepsCommonNames() {
-        return !hasRules()
-                && image.get().supports(Feature.ACCESS_CONTROL)
-                && !image.get().supports(Feature.CERTIFICATE_SUBJECTS);
     }
 
     /** Returns the peer's certificate chain, which is empty if it presented none. */
@@ -111,7 +60,7 @@ public final class CertificateAuthenticator {
     /**
      * Verifies a chain and returns its identity. Only the CA of {@code lograft security} signs for this cluster alone,
      * so only its users are named by their common name. Those of other CAs are named by
-     * {@link CertificateSubjectMapper}, but see {@link #keepsCommonNames}.
+     * {@link CertificateSubjectMapper}.
      *
      * @throws CertificateException with the cause, if the chain proves no identity
      */
@@ -129,7 +78,7 @@ public final class CertificateAuthenticator {
             return CallerIdentity.broker(broker.getAsInt(), host);
         }
         try {
-            String name = other.isEmpty() && (isSignedByLograft(leaf, now) || keepsCommonNames())
+            String name = other.isEmpty() && isSignedByLograft(leaf, now)
                     ? Certificates.commonName(leaf)
                     : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
             String user = Names.checkUser(name);
@@ -140,31 +89,13 @@ public final class CertificateAuthenticator {
         }
     }
 
-    /**
-     * Returns the identity of a TLS session, or throws {@link RequestFailedException}. A connection keeps its user
-     * name, so a user whose name depends on the metadata version must retry until the first metadata has arrived.
-     */
+    /** Returns the identity of a TLS session, or throws {@link RequestFailedException}. */
     public CallerIdentity identify(SSLSession session, String host) {
-        // Checked first, because the metadata may arrive between the two steps.
-        Optional<Failure> lackOfMetadata = BrokerAuthorizer.lackOfMetadata(image.get());
         try {
-            List<X509Certificate> chain = chainOf(session);
-            CallerIdentity who = identify(chain, host);
-            lackOfMetadata
-                    .filter(any -> !who.isBroker() && isNamedByVersion(chain))
-                    .ifPresent(RequestFailedException::raise);
-            return who;
+            return identify(chainOf(session), host);
         } catch (CertificateException refused) {
             throw RequestFailedException.unauthenticated(refused.getMessage());
         }
-    }
-
-    private boolean isNamedByVersion(List<X509Certificate> chain) {
-        TlsFiles.Content now = certificates.content();
-        return !hasRules()
-                && !chain.isEmpty()
-                && !now.authorities().namedBy(chain).isEmpty()
-                && !isSignedByLograft(chain.getFirst(), now);
     }
 
     private static boolean isSignedByLograft(X509Certificate leaf, TlsFiles.Content now) {

@@ -83,7 +83,6 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     private final LocalSources local;
     private final ClusterState state;
     private final MetadataCommandSubmitter controller;
-    private final Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason;
     private final PeerCalls peers;
     private final GiveUpRangeHandler ranges;
     private final Executor worker;
@@ -93,14 +92,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     public OperationsServiceApi(
             LocalSources local,
             MetadataCommandSubmitter controller,
-            Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason,
             PeerCalls peers,
             GiveUpRangeHandler ranges,
             Executor worker) {
         this.local = local;
         this.state = local.state();
         this.controller = controller;
-        this.upgradeBlockedReason = upgradeBlockedReason;
         this.peers = peers;
         this.ranges = ranges;
         this.worker = worker;
@@ -278,12 +275,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .build();
         GrpcUnaryResponder.respondLater(
                 client,
-                upgradeBlockedReason
-                        .get()
-                        .thenCompose(blockedReason -> blockedReason.isPresent()
-                                ? CompletableFuture.completedFuture(
-                                        MetadataCommandReply.refused(ErrorCode.UNSAFE_CHANGE, blockedReason.get()))
-                                : controller.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST)))
+                controller
+                        .submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
                         .thenApply(reply -> GrpcUnaryResponder.unlessRefused(reply, raised)));
     }
 

@@ -165,7 +165,7 @@ public final class BrokerSessionCore {
 
     private void streamFailed(BrokerSessionEvent.StreamFailed failed, List<BrokerSessionEffect> effects) {
         switch (failed.code()) {
-            case DUPLICATE_BROKER_ID, CLUSTER_ID_MISMATCH, STALE_BROKER_EPOCH -> {
+            case DUPLICATE_BROKER_ID, CLUSTER_ID_MISMATCH, STALE_BROKER_EPOCH, UNSUPPORTED_VERSION -> {
                 end(failed.code().name(), effects);
                 effects.add(new BrokerSessionEffect.Refused(failed.failure()));
             }
