@@ -62,7 +62,7 @@
     <commons-collections.version>4.6.0</commons-collections.version>
     <!-- The newest for Jackson 2, which Avro and Iceberg need. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
+    <!-- Only for gRPC and protobuf-java-util, which bring it. Our code uses Jackson. -->
     <gson.version>2.15.0</gson.version>
     <!-- The files of "apply". Its nodes keep their line and their text, so "no" and "1.10" stay what was typed. -->
     <snakeyaml.version>3.2</snakeyaml.version>

@@ -87,7 +87,7 @@ final class CliArchitectureTest {
                     "picocli",
                     "io.netty..", // To watch the process's own output.
                     "me.tongfei.progressbar",
-                    "com.google.gson.stream",
+                    "com.fasterxml.jackson.core..",
                     "java..")));
 
     /** Iceberg and its libraries belong to the module "tables". */
@@ -106,7 +106,8 @@ final class CliArchitectureTest {
                     "io.lograft.client.group",
                     "io.lograft.model",
                     "picocli",
-                    "com.google.gson",
+                    TEXT,
+                    "com.fasterxml.jackson.databind..",
                     "java..");
 
     @ArchTest
@@ -209,7 +210,8 @@ final class CliArchitectureTest {
                     "io.lograft.model",
                     "io.lograft.record",
                     "org.apache.kafka..",
-                    "com.google.gson",
+                    TEXT,
+                    "com.fasterxml.jackson.databind..",
                     "javax.net.ssl",
                     "javax.security..",
                     "java..");
@@ -272,7 +274,8 @@ final class CliArchitectureTest {
                     "io.lograft.client.tls",
                     "io.lograft.model",
                     "picocli",
-                    "com.google.gson",
+                    TEXT,
+                    "com.fasterxml.jackson.databind..",
                     "javax.net.ssl",
                     "javax.security.auth.x500",
                     "java..");

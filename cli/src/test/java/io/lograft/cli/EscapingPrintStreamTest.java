@@ -2,8 +2,8 @@ package io.lograft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.JsonTrees;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ class EscapingPrintStreamTest {
         out.println(Json.write(NAME));
 
         assertThat(text().strip()).matches("[ -~é]*");
-        assertThat(JsonParser.parseString(text()).getAsString()).isEqualTo(NAME);
+        assertThat(JsonTrees.text(JsonTrees.parse(text()))).isEqualTo(NAME);
     }
 
     @Test

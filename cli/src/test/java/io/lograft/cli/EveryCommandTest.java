@@ -2,7 +2,7 @@ package io.lograft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.queue.CannedQueue;
 import io.lograft.cli.transaction.FakeTransactionalIds;
 import io.lograft.client.Lograft;
@@ -330,7 +330,7 @@ class EveryCommandTest {
         String[] json = row.line.endsWith(" json") ? new String[0] : new String[] {"-o", "json"};
         assertThat(run(row, input(), null, null, json)).isEqualTo(row.status);
         if (!row.line.endsWith("--help")) {
-            assertThat(out.lines()).isNotNull().allMatch(line -> JsonParser.parseString(line) != null);
+            assertThat(out.lines()).isNotNull().allMatch(line -> JsonTrees.parse(line) != null);
         }
     }
 

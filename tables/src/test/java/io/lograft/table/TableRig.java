@@ -1,6 +1,6 @@
 package io.lograft.table;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -8,6 +8,7 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.table.IcebergDecodingParameters;
 import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
@@ -145,9 +146,9 @@ final class TableRig {
         if (id < 1 || id > schemas.size()) {
             return null;
         }
-        JsonObject json = new JsonObject();
-        json.addProperty("schemaType", schemas.get(id - 1).format().name());
-        json.addProperty("schema", schemas.get(id - 1).text());
+        ObjectNode json = JsonTrees.newObject();
+        json.put("schemaType", schemas.get(id - 1).format().name());
+        json.put("schema", schemas.get(id - 1).text());
         return json.toString();
     }
 

@@ -23,7 +23,8 @@ final class TablesArchitectureTest {
                     "..table.commit",
                     "io.lograft.cli.table",
                     "io.lograft.model",
-                    "com.google.gson",
+                    "io.lograft.broker.text",
+                    "com.fasterxml.jackson.databind..",
                     "java.lang..",
                     "java.util",
                     "java.util.function",
@@ -38,7 +39,8 @@ final class TablesArchitectureTest {
             .resideInAnyPackage(
                     "..table.column",
                     "org.apache.iceberg",
-                    "com.google.gson",
+                    "io.lograft.broker.text",
+                    "com.fasterxml.jackson.databind..",
                     "org.apache.iceberg.avro",
                     "org.apache.iceberg.data",
                     "org.apache.iceberg.types",
@@ -59,7 +61,8 @@ final class TablesArchitectureTest {
                     "..table.decode",
                     "org.apache.iceberg.types",
                     "org.apache.iceberg.util",
-                    "com.google.gson",
+                    "io.lograft.broker.text",
+                    "com.fasterxml.jackson.databind..",
                     "java..");
 
     @ArchTest

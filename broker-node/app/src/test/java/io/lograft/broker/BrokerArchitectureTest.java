@@ -89,7 +89,8 @@ final class BrokerArchitectureTest {
                     ROOT + "schema.registry",
                     ROOT + "schema.format..",
                     "org.pcollections",
-                    "com.google.gson",
+                    ROOT + "text",
+                    "com.fasterxml.jackson.databind..",
                     "java.security")));
 
     /**

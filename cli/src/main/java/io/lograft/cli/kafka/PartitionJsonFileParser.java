@@ -1,9 +1,7 @@
 package io.lograft.cli.kafka;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,13 +21,13 @@ final class PartitionJsonFileParser {
      *
      * @param location names it in messages
      */
-    record Item(String location, JsonObject fields) {
+    record Item(String location, JsonNode fields) {
         String topic() {
-            JsonElement topic = field("topic");
-            if (!topic.isJsonPrimitive() || !topic.getAsString().matches("[A-Za-z0-9._-]+")) {
+            JsonNode topic = field("topic");
+            if (!JsonTrees.isScalar(topic) || !topic.asText().matches("[A-Za-z0-9._-]+")) {
                 throw new KafkaToolUsageException(location + ": \"topic\" is " + topic + ", not the name of a topic");
             }
-            return topic.getAsString();
+            return topic.asText();
         }
 
         long partition() {
@@ -43,8 +41,8 @@ final class PartitionJsonFileParser {
 
         /** Reads a whole number. It also accepts 3.0 and "3", which spreadsheets and scripts write. */
         private long number(String name, long min, long max) {
-            JsonElement value = field(name);
-            String text = value.isJsonPrimitive() ? value.getAsString().strip() : "";
+            JsonNode value = field(name);
+            String text = JsonTrees.isScalar(value) ? value.asText().strip() : "";
             if (text.matches("-?[0-9]{1,19}([.]0*)?")) {
                 BigDecimal number = new BigDecimal(text);
                 if (number.compareTo(BigDecimal.valueOf(min)) >= 0 && number.compareTo(BigDecimal.valueOf(max)) <= 0) {
@@ -55,7 +53,7 @@ final class PartitionJsonFileParser {
                     location + ": \"" + name + "\" is " + value + ", not a whole number from " + min + " on");
         }
 
-        private JsonElement field(String name) {
+        private JsonNode field(String name) {
             if (!fields.has(name)) {
                 throw new KafkaToolUsageException(location + " has no \"" + name + "\"");
             }
@@ -77,13 +75,13 @@ final class PartitionJsonFileParser {
         int count = 0;
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        for (JsonElement element : partitions(file, lookups.read(file))) {
+        for (JsonNode element : partitions(file, lookups.read(file))) {
             count++;
             String place = file + ": entry " + count;
-            if (!element.isJsonObject()) {
+            if (!element.isObject()) {
                 throw new KafkaToolUsageException(place + " is not an object");
             }
-            Item item = new Item(place, element.getAsJsonObject());
+            Item item = new Item(place, element);
             String name = item.topic() + "-" + item.partition();
             if (seen.add(name)) {
                 items.add(item);
@@ -94,24 +92,21 @@ final class PartitionJsonFileParser {
         return items;
     }
 
-    private static Iterable<JsonElement> partitions(String file, String text) {
-        JsonElement document;
+    private static Iterable<JsonNode> partitions(String file, String text) {
+        JsonNode document;
         try {
-            document = JsonParser.parseString(text);
-        } catch (JsonParseException e) {
-            String place =
-                    String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
-            throw new KafkaToolUsageException(file + " is not a JSON object with \"partitions\"" + place);
+            document = JsonTrees.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new KafkaToolUsageException(file + " is not a JSON object with \"partitions\" at " + e.getMessage());
         }
-        JsonElement partitions =
-                document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
-        if (partitions == null || !partitions.isJsonArray()) {
+        JsonNode partitions = document.path("partitions");
+        if (!partitions.isArray()) {
             throw new KafkaToolUsageException(file + " is not a JSON object with \"partitions\"");
         }
-        JsonElement version = document.getAsJsonObject().get("version");
-        if (version != null && !version.toString().matches("\"?1([.]0*)?\"?")) {
+        JsonNode version = document.get("version");
+        if (version != null && !JsonTrees.write(version).matches("\"?1([.]0*)?\"?")) {
             throw new KafkaToolUsageException(file + " has version " + version + "; only version 1 is known");
         }
-        return partitions.getAsJsonArray();
+        return partitions;
     }
 }

@@ -2,9 +2,9 @@ package io.lograft.cli.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.tls.Pem;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class KubernetesApi implements KubernetesSecretStore {
     /**
      * The secrets as last read or written. Each carries its version, so the server refuses to overwrite a newer one.
      */
-    private final Map<String, JsonObject> secrets = new HashMap<>();
+    private final Map<String, ObjectNode> secrets = new HashMap<>();
 
     private KubernetesApi(String server, String namespace, Path token, SSLSocketFactory tls) {
         this.server = server;
@@ -68,9 +68,9 @@ final class KubernetesApi implements KubernetesSecretStore {
     }
 
     Optional<String> nodeLabel(String node, String label) throws IOException {
-        JsonObject found = call("GET", "/api/v1/nodes/" + node, Optional.empty())
+        ObjectNode found = call("GET", "/api/v1/nodes/" + node, Optional.empty())
                 .orElseThrow(() -> new IOException("Kubernetes has no node " + node));
-        return member(found, "metadata", "labels", label).map(JsonElement::getAsString);
+        return member(found, "metadata", "labels", label).map(JsonTrees::text);
     }
 
     /** How many pods a StatefulSet is meant to have; 0 if there is none. */
@@ -82,20 +82,20 @@ final class KubernetesApi implements KubernetesSecretStore {
 
     /** Returns whether a StatefulSet has its desired number of pods, all up to date and ready. */
     boolean isRolledOut(String statefulSet) throws IOException {
-        JsonObject found = statefulSet(statefulSet)
+        ObjectNode found = statefulSet(statefulSet)
                 .orElseThrow(() -> new IOException("Kubernetes has no StatefulSet " + statefulSet));
         return number(found, "status", "observedGeneration") == number(found, "metadata", "generation")
                 && Stream.of("replicas", "updatedReplicas", "readyReplicas")
                         .allMatch(count -> number(found, "status", count) == number(found, "spec", "replicas"));
     }
 
-    private Optional<JsonObject> statefulSet(String name) throws IOException {
+    private Optional<ObjectNode> statefulSet(String name) throws IOException {
         return call("GET", "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name, Optional.empty());
     }
 
     /** Kubernetes leaves out a count of 0. */
-    private static int number(JsonObject object, String... path) {
-        return member(object, path).map(JsonElement::getAsInt).orElse(0);
+    private static int number(ObjectNode object, String... path) {
+        return member(object, path).map(JsonTrees::intOf).orElse(0);
     }
 
     /** Returns whether a pod is ready. A missing or terminating pod is not. */
@@ -104,43 +104,40 @@ final class KubernetesApi implements KubernetesSecretStore {
                 .filter(found -> member(found, "metadata", "deletionTimestamp").isEmpty())
                 .flatMap(found -> member(found, "status", "conditions"))
                 .stream()
-                .flatMap(conditions -> conditions.getAsJsonArray().asList().stream())
-                .map(JsonElement::getAsJsonObject)
-                .anyMatch(condition -> condition.get("type").getAsString().equals("Ready")
-                        && condition.get("status").getAsString().equals("True"));
+                .flatMap(JsonNode::valueStream)
+                .anyMatch(condition -> JsonTrees.text(condition.get("type")).equals("Ready")
+                        && JsonTrees.text(condition.get("status")).equals("True"));
     }
 
     @Override
     public Map<String, String> read(String secret) throws IOException {
-        Optional<JsonObject> found = call("GET", inNamespace("secrets/" + secret), Optional.empty());
+        Optional<ObjectNode> found = call("GET", inNamespace("secrets/" + secret), Optional.empty());
         found.ifPresent(object -> secrets.put(secret, object));
         Map<String, String> files = new TreeMap<>();
         found.flatMap(object -> member(object, "data"))
-                .ifPresent(data -> data.getAsJsonObject()
-                        .asMap()
-                        .forEach((name, content) ->
-                                files.put(name, new String(Base64.getDecoder().decode(content.getAsString()), UTF_8))));
+                .ifPresent(data -> data.forEachEntry((name, content) ->
+                        files.put(name, new String(Base64.getDecoder().decode(JsonTrees.text(content)), UTF_8))));
         return files;
     }
 
     @Override
     public void write(String secret, Map<String, String> files) throws IOException {
         boolean exists = secrets.containsKey(secret);
-        JsonObject object = exists ? secrets.get(secret) : newSecret(secret);
-        JsonObject texts = new JsonObject();
-        files.forEach(texts::addProperty);
-        object.add("stringData", texts);
-        Optional<JsonObject> written = exists
+        ObjectNode object = exists ? secrets.get(secret) : newSecret(secret);
+        ObjectNode texts = JsonTrees.newObject();
+        files.forEach(texts::put);
+        object.set("stringData", texts);
+        Optional<ObjectNode> written = exists
                 ? call("PUT", inNamespace("secrets/" + secret), Optional.of(object))
                 : call("POST", inNamespace("secrets"), Optional.of(object));
         secrets.put(secret, written.orElseThrow(() -> new IOException("secret " + secret + " was deleted meanwhile")));
     }
 
-    private static JsonObject newSecret(String name) {
-        JsonObject metadata = new JsonObject();
-        metadata.addProperty("name", name);
-        JsonObject secret = new JsonObject();
-        secret.add("metadata", metadata);
+    private static ObjectNode newSecret(String name) {
+        ObjectNode metadata = JsonTrees.newObject();
+        metadata.put("name", name);
+        ObjectNode secret = JsonTrees.newObject();
+        secret.set("metadata", metadata);
         return secret;
     }
 
@@ -149,7 +146,7 @@ final class KubernetesApi implements KubernetesSecretStore {
     }
 
     /** Sends a request to the Kubernetes API server. Returns the response, or empty if the object does not exist. */
-    private Optional<JsonObject> call(String method, String path, Optional<JsonObject> body) throws IOException {
+    private Optional<ObjectNode> call(String method, String path, Optional<ObjectNode> body) throws IOException {
         HttpsURLConnection connection =
                 (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setSSLSocketFactory(tls);
@@ -167,13 +164,13 @@ final class KubernetesApi implements KubernetesSecretStore {
         }
     }
 
-    private static Optional<JsonObject> exchange(HttpsURLConnection connection, Optional<JsonObject> body)
+    private static Optional<ObjectNode> exchange(HttpsURLConnection connection, Optional<ObjectNode> body)
             throws IOException {
         if (body.isPresent()) {
             connection.setRequestProperty("Content-Type", "application/json");
             connection.setDoOutput(true);
             try (OutputStream out = connection.getOutputStream()) {
-                out.write(body.get().toString().getBytes(UTF_8));
+                out.write(JsonTrees.write(body.get()).getBytes(UTF_8));
             }
         }
         int status = connection.getResponseCode();
@@ -186,16 +183,16 @@ final class KubernetesApi implements KubernetesSecretStore {
             if (!isDone) {
                 throw new IOException("status " + status + " " + text.strip());
             }
-            return Optional.of(JsonParser.parseString(text).getAsJsonObject());
+            return Optional.of(JsonTrees.parseObject(text));
         }
     }
 
-    private static Optional<JsonElement> member(JsonObject object, String... path) {
-        Optional<JsonElement> found = Optional.of(object);
+    private static Optional<JsonNode> member(ObjectNode object, String... path) {
+        JsonNode found = object;
         for (String name : path) {
-            found = found.map(parent -> parent.getAsJsonObject().get(name));
+            found = found.path(name);
         }
-        return found;
+        return Optional.of(found).filter(value -> !value.isMissingNode() && !value.isNull());
     }
 
     private static SSLSocketFactory trusting(List<X509Certificate> authorities) throws IOException {

@@ -1,9 +1,8 @@
 package io.lograft.cli.probe;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.ClusterProbe;
 import io.lograft.client.LograftException;
 import io.lograft.client.tls.LiveKeys;
@@ -89,8 +88,7 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
         return request(
                 "/topics/" + topic + "/records?partition=" + partition,
                 Optional.of(value),
-                body -> member(member(body, "offsets").getAsJsonArray().get(0), "offset")
-                        .getAsLong());
+                body -> JsonTrees.longOf(body.requiredAt("/offsets/0/offset")));
     }
 
     @Override
@@ -99,26 +97,21 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
                 "/topics/" + topic + "/partitions/" + partition + "/records?max_records=1&offset=" + offset,
                 Optional.empty(),
                 body -> {
-                    JsonArray records = body.getAsJsonArray();
-                    if (records.isEmpty() || member(records.get(0), "offset").getAsLong() != offset) {
+                    ArrayNode records = JsonTrees.array(body);
+                    if (records.isEmpty() || JsonTrees.longOf(records.get(0).required("offset")) != offset) {
                         throw ClusterProbe.missingRecord(offset);
                     }
                     return Base64.getDecoder()
-                            .decode(member(records.get(0), "value").getAsString());
+                            .decode(JsonTrees.text(records.get(0).required("value")));
                 });
     }
 
     /** Asks the schema registry for the subjects of the probe's topic. It has none, but must be loaded to know that. */
     void listSubjects() {
-        request("/subjects?subjectPrefix=" + topic, Optional.empty(), JsonElement::getAsJsonArray);
+        request("/subjects?subjectPrefix=" + topic, Optional.empty(), JsonTrees::array);
     }
 
-    private static JsonElement member(JsonElement object, String name) {
-        return Optional.ofNullable(object.getAsJsonObject().get(name))
-                .orElseThrow(() -> new JsonParseException("it lacks " + name));
-    }
-
-    private <T> T request(String path, Optional<byte[]> content, Function<JsonElement, T> decode) {
+    private <T> T request(String path, Optional<byte[]> content, Function<JsonNode, T> decode) {
         try {
             HttpURLConnection call = open(path);
             if (content.isPresent()) {
@@ -128,12 +121,12 @@ record HttpProbeRoute(String address, String topic, Login login) implements Clus
                     out.write(content.get());
                 }
             }
-            return decode.apply(JsonParser.parseString(bodyOf(call)));
+            return decode.apply(JsonTrees.parse(bodyOf(call)));
         } catch (UnknownHostException unknown) {
             throw new LograftException(ErrorCode.UNAVAILABLE, "the host's name does not resolve", unknown);
         } catch (IOException failed) {
             throw new LograftException(ErrorCode.UNAVAILABLE, String.valueOf(failed.getMessage()), failed);
-        } catch (JsonParseException | IllegalStateException | IllegalArgumentException other) {
+        } catch (IllegalStateException | IllegalArgumentException other) {
             throw new LograftException(
                     ErrorCode.INVALID_REQUEST, "the answer is not that of a broker's listener of this kind", other);
         }

@@ -1,11 +1,11 @@
 package io.lograft.cli.produce;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.JsonText;
 import io.lograft.client.ProducerRecord;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,8 @@ final class JsonRecordParser {
 
     /** Throws IllegalArgumentException, which names the cause, for a JSON object that is no record. */
     ProducerRecord record(byte[] object) {
-        try (JsonReader reader = new JsonReader(new StringReader(text(object)))) {
+        try (JsonParser reader = JsonText.parser(text(object))) {
+            reader.nextToken();
             Fields fields = new Fields(reader);
             fields.checkValue("it");
             ProducerRecord record = ProducerRecord.of(topic, fields.key, fields.value);
@@ -54,7 +55,7 @@ final class JsonRecordParser {
                     .limit(Math.max(0, IGNORED_NAMES_MAX - ignored.size()))
                     .forEach(ignored::add);
             return fields.timestampMs == ProducerRecord.NOW ? record : record.withTimestamp(fields.timestampMs);
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException("it is not a record in the format of 'consume --output json'", e);
         }
     }
@@ -80,24 +81,20 @@ final class JsonRecordParser {
         private byte[] value;
         private long timestampMs = ProducerRecord.NOW;
 
-        private Fields(JsonReader reader) throws IOException {
-            reader.beginObject();
-            while (reader.hasNext()) {
-                String name = reader.nextName();
+        private Fields(JsonParser reader) throws IOException {
+            for (String name = reader.nextFieldName(); name != null; name = reader.nextFieldName()) {
+                reader.nextToken();
                 if (!CONTENT.contains(name)) {
                     skip(name, reader);
                 } else if (!names.add(name)) {
                     throw new IllegalArgumentException("it has \"" + name + "\" twice");
-                } else if (reader.peek() == JsonToken.NULL) {
-                    reader.nextNull();
-                } else {
+                } else if (reader.currentToken() != JsonToken.VALUE_NULL) {
                     read(name, reader);
                 }
             }
-            reader.endObject();
         }
 
-        private void skip(String name, JsonReader reader) throws IOException {
+        private void skip(String name, JsonParser reader) throws IOException {
             String plain = name.replaceAll("[-_\\s]", "").toLowerCase(Locale.ROOT);
             for (String known : CONTENT) {
                 if (known.toLowerCase(Locale.ROOT).equals(plain)) {
@@ -107,10 +104,10 @@ final class JsonRecordParser {
             if (!ORIGIN.contains(name)) {
                 unknown.add(Json.write(name));
             }
-            reader.skipValue();
+            reader.skipChildren();
         }
 
-        private void read(String name, JsonReader reader) throws IOException {
+        private void read(String name, JsonParser reader) throws IOException {
             switch (name) {
                 case "key", "keyBase64" -> key = bytes(name, key, reader);
                 case "value", "valueBase64" -> value = bytes(name, value, reader);
@@ -119,7 +116,7 @@ final class JsonRecordParser {
             }
         }
 
-        private static byte[] bytes(String name, byte[] former, JsonReader reader) throws IOException {
+        private static byte[] bytes(String name, byte[] former, JsonParser reader) throws IOException {
             if (former != null) {
                 throw new IllegalArgumentException(
                         "it has its " + name.replace("Base64", "") + " both as text and in Base64");
@@ -138,12 +135,13 @@ final class JsonRecordParser {
             return text.getBytes(StandardCharsets.UTF_8);
         }
 
-        private static String string(String name, JsonReader reader) throws IOException {
-            if (reader.peek() != JsonToken.STRING && reader.peek() != JsonToken.NUMBER) {
+        private static String string(String name, JsonParser reader) throws IOException {
+            if (reader.currentToken() != JsonToken.VALUE_STRING
+                    && !reader.currentToken().isNumeric()) {
                 throw new IllegalArgumentException(
                         "\"" + name + "\" is not a string; jq '." + name + " |= tojson' turns JSON into one");
             }
-            return reader.nextString();
+            return reader.getText();
         }
 
         private static long time(String text) {
@@ -158,13 +156,12 @@ final class JsonRecordParser {
             return Long.parseLong(text.replaceFirst("[.]0*", ""));
         }
 
-        private void readHeaders(JsonReader reader) throws IOException {
-            if (reader.peek() != JsonToken.BEGIN_ARRAY) {
+        private void readHeaders(JsonParser reader) throws IOException {
+            if (reader.currentToken() != JsonToken.START_ARRAY) {
                 throw new IllegalArgumentException("\"headers\" is not a list like [{\"key\":\"a\",\"value\":\"1\"}]");
             }
-            reader.beginArray();
-            while (reader.hasNext()) {
-                if (reader.peek() != JsonToken.BEGIN_OBJECT) {
+            while (reader.nextToken() != JsonToken.END_ARRAY) {
+                if (reader.currentToken() != JsonToken.START_OBJECT) {
                     throw new IllegalArgumentException(
                             "a header is not an object like {\"key\":\"a\",\"value\":\"1\"}");
                 }
@@ -178,7 +175,6 @@ final class JsonRecordParser {
                 }
                 headers.add(header);
             }
-            reader.endArray();
         }
 
         private void checkValue(String subject) {

@@ -1,20 +1,20 @@
 package io.lograft.cli.reassign;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.lograft.broker.text.JsonText;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A streaming reader for the JSON files of the reassignment commands. It reports a mistake as INVALID_REQUEST, with the
@@ -28,15 +28,13 @@ final class ReassignmentJsonReader {
     private static final String NO_JSON = "it is not JSON; save what \"partition reassign plan --output json\" prints,"
             + " or only the last line of Kafka's --generate";
 
-    private static final Pattern LINE = Pattern.compile("at line [0-9]+ column [0-9]+");
-
     private final String name;
-    private final JsonReader reader;
+    private final JsonParser reader;
     private String location = "";
 
-    private ReassignmentJsonReader(String name, String text) {
+    private ReassignmentJsonReader(String name, JsonParser reader) {
         this.name = name;
-        this.reader = new JsonReader(new StringReader(text));
+        this.reader = reader;
     }
 
     /** Reads a whole document. */
@@ -56,21 +54,23 @@ final class ReassignmentJsonReader {
      */
     static void read(String file, Content content) {
         String name = file.equals("-") ? "input" : file;
-        ReassignmentJsonReader json = new ReassignmentJsonReader(name, text(file, name));
-        try {
-            content.read(json);
-            if (json.reader.peek() != JsonToken.END_DOCUMENT) {
-                throw json.wrong("something follows the document");
-            }
-        } catch (IOException | IllegalStateException | NumberFormatException e) {
-            throw json.wrong("it is not JSON, " + where(e));
+        try (JsonParser parser = JsonText.parser(text(file, name))) {
+            new ReassignmentJsonReader(name, parser).readAll(content);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("reading from memory failed", impossible);
         }
     }
 
-    /** Extracts the line and column from the parser's message, without its advice for programmers. */
-    private static String where(Exception failure) {
-        Matcher line = LINE.matcher(String.valueOf(failure.getMessage()));
-        return line.find() ? line.group() : failure.getMessage();
+    private void readAll(Content content) throws IOException {
+        try {
+            reader.nextToken();
+            content.read(this);
+            if (reader.nextToken() != null) {
+                throw wrong("something follows the document");
+            }
+        } catch (JsonProcessingException e) {
+            throw wrong("it is not JSON, at " + JsonText.describe(e, reader));
+        }
     }
 
     private static String text(String file, String name) {
@@ -105,24 +105,21 @@ final class ReassignmentJsonReader {
     }
 
     void object(String what, Field field) throws IOException {
-        expect(JsonToken.BEGIN_OBJECT, what, "an object");
-        reader.beginObject();
-        while (reader.hasNext()) {
-            if (!field.read(reader.nextName())) {
-                reader.skipValue();
+        expect(JsonToken.START_OBJECT, what, "an object");
+        for (String fieldName = reader.nextFieldName(); fieldName != null; fieldName = reader.nextFieldName()) {
+            reader.nextToken();
+            if (!field.read(fieldName)) {
+                reader.skipChildren();
             }
         }
-        reader.endObject();
     }
 
     /** Reads a list; the element is told its index. */
     void list(String what, Element element) throws IOException {
-        expect(JsonToken.BEGIN_ARRAY, what, "a list");
-        reader.beginArray();
-        for (int i = 0; reader.hasNext(); i++) {
+        expect(JsonToken.START_ARRAY, what, "a list");
+        for (int i = 0; reader.nextToken() != JsonToken.END_ARRAY; i++) {
             element.read(i);
         }
-        reader.endArray();
     }
 
     /** Reads an element of a list. */
@@ -131,14 +128,16 @@ final class ReassignmentJsonReader {
     }
 
     String string(String what) throws IOException {
-        expect(JsonToken.STRING, what, "a string");
-        return reader.nextString();
+        expect(JsonToken.VALUE_STRING, what, "a string");
+        return reader.getText();
     }
 
     /** A number that is not negative. */
     int number(String what) throws IOException {
-        expect(JsonToken.NUMBER, what, "a number");
-        String text = reader.nextString();
+        if (!reader.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+            expect(JsonToken.VALUE_NUMBER_INT, what, "a number");
+        }
+        String text = reader.getText();
         if (!text.matches("[0-9]{1,9}")) {
             throw wrong(what + " is " + text + ", not a whole number from 0 to 999999999");
         }
@@ -146,7 +145,7 @@ final class ReassignmentJsonReader {
     }
 
     private void expect(JsonToken token, String what, String wanted) throws IOException {
-        JsonToken found = reader.peek();
+        JsonToken found = reader.currentToken();
         if (found != token) {
             throw wrong(what + " is " + word(found) + ", not " + wanted);
         }
@@ -154,13 +153,13 @@ final class ReassignmentJsonReader {
 
     private static String word(JsonToken token) {
         return switch (token) {
-            case BEGIN_ARRAY -> "a list";
-            case BEGIN_OBJECT -> "an object";
-            case STRING -> "a string";
-            case NUMBER -> "a number";
-            case BOOLEAN -> "true or false";
-            case NULL -> "null";
-            default -> "missing";
+            case START_ARRAY -> "a list";
+            case START_OBJECT -> "an object";
+            case VALUE_STRING -> "a string";
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
+            case VALUE_TRUE, VALUE_FALSE -> "true or false";
+            case VALUE_NULL -> "null";
+            case null, default -> "missing";
         };
     }
 }

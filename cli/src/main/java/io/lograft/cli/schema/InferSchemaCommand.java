@@ -1,10 +1,14 @@
 package io.lograft.cli.schema;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.PayloadDecodeException;
+import io.lograft.broker.text.JsonText;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -24,7 +28,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -75,12 +78,21 @@ final class InferSchemaCommand extends ConnectedCommand {
                     .println(
                             "warning: skipped " + skipped + " of " + (skipped + values) + " values, which are no JSON");
         }
-        JsonObject schema = new JsonObject();
-        schema.addProperty("$schema", "http://json-schema.org/draft-07/schema#");
-        inference.schema().asMap().forEach(schema::add);
-        String text = new GsonBuilder().setPrettyPrinting().create().toJson(schema);
+        ObjectNode schema = JsonTrees.newObject();
+        schema.put("$schema", "http://json-schema.org/draft-07/schema#");
+        schema.setAll(inference.schema());
+        String text = JsonText.write(json -> JsonTrees.write(schema, json.setPrettyPrinter(indenting())));
         Inferred inferred = new Inferred(topic, values, skipped, text);
         return CliCommandResult.of(inferred, out -> text.lines().forEach(out::println));
+    }
+
+    private static DefaultPrettyPrinter indenting() {
+        DefaultIndenter lines = new DefaultIndenter("  ", "\n");
+        return new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                        .withObjectEmptySeparator(""))
+                .withObjectIndenter(lines)
+                .withArrayIndenter(lines);
     }
 
     private void readSample(Consumer consumer) throws IOException {
@@ -101,17 +113,14 @@ final class InferSchemaCommand extends ConnectedCommand {
     }
 
     private void add(String text) throws IOException {
-        JsonElement value;
+        JsonNode value;
         try {
             value = CanonicalJson.parseRecord(text);
         } catch (PayloadDecodeException notJson) {
             skipped++;
             return;
         }
-        if (value instanceof JsonObject object
-                && object.keySet().equals(Set.of("schema", "payload"))
-                && object.get("schema") instanceof JsonObject inline
-                && inline.has("optional")) {
+        if (value.size() == 2 && value.has("payload") && value.path("schema").has("optional")) {
             throw new CliFailure(
                     "INVALID_RECORD",
                     "the values carry Kafka Connect's schema, so 'table run' decodes them without a subject");

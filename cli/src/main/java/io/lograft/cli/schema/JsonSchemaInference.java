@@ -1,9 +1,9 @@
 package io.lograft.cli.schema;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedSet;
@@ -16,7 +16,6 @@ final class JsonSchemaInference {
     private static final int PROPERTIES_MAX = 500;
 
     private static final int DEPTH_MAX = 16;
-    private static final Pattern INTEGER = Pattern.compile("-?\\d+");
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
     private static final Pattern DATE_TIME =
             Pattern.compile(DATE + "T\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
@@ -36,17 +35,15 @@ final class JsonSchemaInference {
         this.depth = depth;
     }
 
-    void add(JsonElement value) {
-        switch (value) {
-            case JsonObject object -> addObject(object);
-            case JsonArray array -> addArray(array);
-            case JsonPrimitive scalar when scalar.isBoolean() -> types.add("boolean");
-            case JsonPrimitive scalar
-            when scalar.isNumber() ->
-                types.add(INTEGER.matcher(scalar.getAsString()).matches() ? "integer" : "number");
-            case JsonPrimitive text -> {
+    void add(JsonNode value) {
+        switch (value.getNodeType()) {
+            case OBJECT -> addObject(value);
+            case ARRAY -> addArray(value);
+            case BOOLEAN -> types.add("boolean");
+            case NUMBER -> types.add(value.isIntegralNumber() ? "integer" : "number");
+            case STRING -> {
                 types.add("string");
-                formats.add(formatOf(text.getAsString()));
+                formats.add(formatOf(value.textValue()));
             }
             default -> types.add("null");
         }
@@ -59,13 +56,12 @@ final class JsonSchemaInference {
         return DATE_TIME.matcher(text).matches() ? "date-time" : "";
     }
 
-    private void addObject(JsonObject object) {
+    private void addObject(JsonNode object) {
         types.add("object");
         if (!isMap && depth < DEPTH_MAX) {
-            object.asMap()
-                    .forEach((name, value) -> properties
-                            .computeIfAbsent(name, first -> new JsonSchemaInference(depth + 1))
-                            .add(value));
+            object.forEachEntry((name, value) -> properties
+                    .computeIfAbsent(name, first -> new JsonSchemaInference(depth + 1))
+                    .add(value));
         }
         if (depth > 0 && properties.size() > PROPERTIES_MAX) {
             isMap = true;
@@ -73,7 +69,7 @@ final class JsonSchemaInference {
         }
     }
 
-    private void addArray(JsonArray array) {
+    private void addArray(JsonNode array) {
         types.add("array");
         if (depth < DEPTH_MAX) {
             items = items == null ? new JsonSchemaInference(depth + 1) : items;
@@ -81,26 +77,26 @@ final class JsonSchemaInference {
         }
     }
 
-    JsonObject schema() {
-        JsonObject schema = new JsonObject();
-        JsonArray names = new JsonArray();
+    ObjectNode schema() {
+        ObjectNode schema = JsonTrees.newObject();
+        ArrayNode names = JsonTrees.newArray();
         types.stream()
                 .filter(type -> !(type.equals("integer") && types.contains("number")))
                 .forEach(names::add);
         // A sample of only nulls says nothing about the type.
         if (types.stream().anyMatch(type -> !type.equals("null"))) {
-            schema.add("type", names.size() == 1 ? names.get(0) : names);
+            schema.set("type", names.size() == 1 ? names.get(0) : names);
         }
         if (formats.size() == 1 && !formats.first().isEmpty()) {
-            schema.addProperty("format", formats.first());
+            schema.put("format", formats.first());
         }
         if (!properties.isEmpty()) {
-            JsonObject all = new JsonObject();
-            properties.forEach((name, property) -> all.add(name, property.schema()));
-            schema.add("properties", all);
+            ObjectNode all = JsonTrees.newObject();
+            properties.forEach((name, property) -> all.set(name, property.schema()));
+            schema.set("properties", all);
         }
         if (items != null) {
-            schema.add("items", items.schema());
+            schema.set("items", items.schema());
         }
         return schema;
     }

@@ -1,14 +1,14 @@
 package io.lograft.cli.table;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.text.JsonTrees;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The status of an Iceberg table, as reported by the worker that writes a topic to the table. The workers' consumer
@@ -91,24 +91,22 @@ public record IcebergTableStatus(
     /** Parses an offset's metadata. Returns empty if another program wrote it, or the group's offsets were reset. */
     public static Optional<IcebergTableStatus> decode(String metadata) {
         try {
-            JsonObject json = JsonParser.parseString(metadata).getAsJsonObject();
-            if (!json.keySet().containsAll(List.of("table", "state", "reason", "rows", "errorRows", "lastCommit"))) {
+            ObjectNode json = JsonTrees.parseObject(metadata);
+            if (!Stream.of("table", "state", "reason", "rows", "errorRows", "lastCommit")
+                    .allMatch(json::has)) {
                 return Optional.empty();
             }
             return Optional.of(new IcebergTableStatus(
-                    json.get("table").getAsString(),
-                    State.valueOf(json.get("state").getAsString().toUpperCase(Locale.ROOT)),
-                    json.get("reason").getAsString(),
-                    json.has("difference") ? json.get("difference").getAsString() : "",
-                    json.get("rows").getAsLong(),
-                    json.get("errorRows").getAsLong(),
+                    JsonTrees.text(json.get("table")),
+                    State.valueOf(JsonTrees.text(json.get("state")).toUpperCase(Locale.ROOT)),
+                    JsonTrees.text(json.get("reason")),
+                    json.has("difference") ? JsonTrees.text(json.get("difference")) : "",
+                    JsonTrees.longOf(json.get("rows")),
+                    JsonTrees.longOf(json.get("errorRows")),
                     Optional.of(json.get("lastCommit"))
-                            .filter(time -> !time.isJsonNull())
-                            .map(time -> Instant.ofEpochMilli(time.getAsLong()))));
-        } catch (JsonParseException
-                | IllegalStateException
-                | IllegalArgumentException
-                | UnsupportedOperationException foreign) {
+                            .filter(time -> !time.isNull())
+                            .map(time -> Instant.ofEpochMilli(JsonTrees.longOf(time)))));
+        } catch (IllegalArgumentException foreign) {
             return Optional.empty();
         }
     }

@@ -2,7 +2,7 @@ package io.lograft.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.Main;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.FakeGroupAdmin;
@@ -60,12 +60,6 @@ class TopCommandTest {
     }
 
     private static int memberCount(String screen) {
-        return JsonParser.parseString(screen)
-                .getAsJsonObject()
-                .getAsJsonArray("groups")
-                .get(0)
-                .getAsJsonObject()
-                .get("memberCount")
-                .getAsInt();
+        return JsonTrees.intOf(JsonTrees.parse(screen).get("groups").get(0).get("memberCount"));
     }
 }

@@ -3,8 +3,8 @@ package io.lograft.cli.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.Main;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.client.Consumer;
@@ -55,21 +55,20 @@ class PerfLatencyCommandTest {
                 .as(err)
                 .isZero();
 
-        JsonObject document = JsonParser.parseString(out).getAsJsonObject();
-        assertThat(document.get("test").getAsString()).isEqualTo("latency");
+        JsonNode document = JsonTrees.parse(out);
+        assertThat(JsonTrees.text(document.get("test"))).isEqualTo("latency");
         for (String all : List.of("sent", "records", "arrived")) {
-            assertThat(document.get(all).getAsLong()).as(all).isEqualTo(201);
+            assertThat(JsonTrees.longOf(document.get(all))).as(all).isEqualTo(201);
         }
         for (String none : List.of("failed", "missing", "late", "duplicates", "foreignRecords")) {
-            assertThat(document.get(none).getAsLong()).as(none).isZero();
+            assertThat(JsonTrees.longOf(document.get(none))).as(none).isZero();
         }
-        assertThat(document.getAsJsonObject("warmUp").get("records").getAsLong())
-                .isEqualTo(100);
+        assertThat(JsonTrees.longOf(document.get("warmUp").get("records"))).isEqualTo(100);
         for (String latency : List.of("latencyMs", "endToEndLatencyMs")) {
-            assertThat(document.getAsJsonObject(latency).keySet())
+            assertThat(document.get(latency).propertyStream().map(Map.Entry::getKey))
                     .containsExactly("p50", "p95", "p99", "p999", "max", "mean");
         }
-        assertThat(document.get("clean").getAsBoolean()).isTrue();
+        assertThat(document.get("clean").booleanValue()).isTrue();
         assertThat(fake.records(new TopicPartition("orders", 0)).size()
                         + fake.records(new TopicPartition("orders", 1)).size())
                 .isEqualTo(302);
@@ -110,11 +109,11 @@ class PerfLatencyCommandTest {
                         "-o",
                         "json"))
                 .isEqualTo(1);
-        JsonObject document = JsonParser.parseString(out).getAsJsonObject();
-        assertThat(document.get("records").getAsLong()).isEqualTo(10);
-        assertThat(document.get("arrived").getAsLong()).isEqualTo(5);
-        assertThat(document.get("missing").getAsLong()).isEqualTo(5);
-        assertThat(document.get("clean").getAsBoolean()).isFalse();
+        JsonNode document = JsonTrees.parse(out);
+        assertThat(JsonTrees.longOf(document.get("records"))).isEqualTo(10);
+        assertThat(JsonTrees.longOf(document.get("arrived"))).isEqualTo(5);
+        assertThat(JsonTrees.longOf(document.get("missing"))).isEqualTo(5);
+        assertThat(document.get("clean").booleanValue()).isFalse();
         assertThat(err)
                 .contains("error: NOT_CLEAN: 5 acknowledged records were not read within 3.0 s of their"
                         + " acknowledgement, 0 of them later");
@@ -126,11 +125,11 @@ class PerfLatencyCommandTest {
 
         assertThat(run("--records", "10", "--rate", "1000", "--warm-up", "0", "-o", "json"))
                 .isEqualTo(1);
-        JsonObject document = JsonParser.parseString(out).getAsJsonObject();
-        assertThat(document.get("records").getAsLong()).isEqualTo(5);
-        assertThat(document.get("failed").getAsLong()).isEqualTo(5);
-        assertThat(document.get("missing").getAsLong()).isZero();
-        assertThat(document.get("firstFailure").isJsonNull()).isFalse();
+        JsonNode document = JsonTrees.parse(out);
+        assertThat(JsonTrees.longOf(document.get("records"))).isEqualTo(5);
+        assertThat(JsonTrees.longOf(document.get("failed"))).isEqualTo(5);
+        assertThat(JsonTrees.longOf(document.get("missing"))).isZero();
+        assertThat(document.get("firstFailure").isNull()).isFalse();
         assertThat(err).contains("error: RECORD_TOO_LARGE: 5 records were not acknowledged; the first: ");
     }
 

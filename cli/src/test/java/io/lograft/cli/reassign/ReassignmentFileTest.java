@@ -77,8 +77,8 @@ class ReassignmentFileTest {
                         + " partitions[0]: log_dirs names '/data'",
                 "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]},{`topic`:`a`,`partition`:0,`replicas`:[2]}]};"
                         + " partitions[1]: a-0 is listed twice",
-                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]}{}; it is not JSON, at line 1 column ",
-                "{`partitions`:[{`topic`:`a`,`par; partitions[0]: it is not JSON, at line 1 column ",
+                "{`partitions`:[{`topic`:`a`,`partition`:0,`replicas`:[1]}]}{}; something follows the document",
+                "{`partitions`:[{`topic`:`a`,`par; partitions[0]: it is not JSON, at line 1, column ",
                 "7 8; the document is a number, not an object",
                 "TOPIC  PARTITION; it is not JSON; save what \"partition reassign plan --output json\" prints",
                 "Current partition replica assignment; it is not JSON; save what"

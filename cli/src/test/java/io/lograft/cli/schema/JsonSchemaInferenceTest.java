@@ -2,7 +2,7 @@ package io.lograft.cli.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.lograft.broker.text.JsonTrees;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class JsonSchemaInferenceTest {
 
     private static String schemaOf(Stream<String> values) {
         JsonSchemaInference inference = new JsonSchemaInference();
-        values.map(JsonParser::parseString).forEach(inference::add);
+        values.map(value -> JsonTrees.parse(value.replace('\'', '"'))).forEach(inference::add);
         return inference.schema().toString().replace('"', '\'');
     }
 }

@@ -2,8 +2,8 @@ package io.lograft.it.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.Delivery;
@@ -121,14 +121,14 @@ class StuckKeyTest {
         Map<String, Integer> byKey = new HashMap<>();
         operator.runs("consume __share_group_state --from-beginning --until-end -o json")
                 .lines()
-                .map(line -> JsonParser.parseString(line).getAsJsonObject())
+                .map(line -> JsonTrees.parse(line))
                 .forEach(record ->
                         byKey.put(bytes(record, "key"), bytes(record, "value").length()));
         return byKey.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    private static String bytes(JsonObject record, String name) {
+    private static String bytes(JsonNode record, String name) {
         String field = record.has(name + "Base64") ? name + "Base64" : name;
-        return record.get(field).isJsonNull() ? "" : record.get(field).getAsString();
+        return record.get(field).isNull() ? "" : JsonTrees.text(record.get(field));
     }
 }

@@ -2,8 +2,8 @@ package io.lograft.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import io.lograft.access.RoleMember;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.apply.file.DeclarationParser;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.it.fixtures.Shell;
@@ -275,7 +275,7 @@ class HelmValuesTest {
                         """).orFail();
         String quoted = rendered.replaceFirst("(?s).*\n  declare.yaml: ([^\n]*).*", "$1");
         Declarations declared = new DeclarationParser()
-                .add("declare.yaml", directory, JsonParser.parseString(quoted).getAsString())
+                .add("declare.yaml", directory, JsonTrees.text(JsonTrees.parse(quoted)))
                 .declarations();
         assertThat(declared.topics().getFirst().name()).isEqualTo("1.10");
         assertThat(Declarations.plain(declared.topics().getFirst().config()))

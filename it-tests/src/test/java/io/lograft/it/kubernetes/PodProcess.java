@@ -1,5 +1,6 @@
 package io.lograft.it.kubernetes;
 
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -90,7 +91,7 @@ final class PodProcess {
         List<String> command =
                 new ArrayList<>(List.of(Shell.ROOT.resolve("bin/lograft").toString()));
         for (Manifest argument : container.list("args")) {
-            command.add(volumes.relocated(VARIABLE.matcher(argument.json().getAsString())
+            command.add(volumes.relocated(VARIABLE.matcher(JsonTrees.text(argument.json()))
                     .replaceAll(reference -> Matcher.quoteReplacement(variables.get(reference.group(1))))));
         }
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -2,8 +2,8 @@ package io.lograft.it.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
@@ -134,20 +134,20 @@ public final class ProducerChurn implements AutoCloseable {
             HttpResponse<String> response = broker.http().send(request, HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as(response.body()).isIn(200, 503);
             if (response.statusCode() == 200) {
-                noteAnswer(number, JsonParser.parseString(response.body()).getAsJsonObject());
+                noteAnswer(number, JsonTrees.parse(response.body()));
             }
             return response.statusCode() == 200;
         });
     }
 
     /** A duplicate may come without its offset. */
-    private void noteAnswer(int number, JsonObject answer) {
-        JsonObject place = answer.getAsJsonArray("offsets").get(0).getAsJsonObject();
-        boolean hasOffset = place.has("offset") && !place.get("offset").isJsonNull();
+    private void noteAnswer(int number, JsonNode answer) {
+        JsonNode place = answer.get("offsets").get(0);
+        boolean hasOffset = place.has("offset") && !place.get("offset").isNull();
         ledger.acknowledged(
                 number,
-                place.get("partition").getAsInt(),
-                hasOffset ? place.get("offset").getAsLong() : -1);
+                JsonTrees.intOf(place.get("partition")),
+                hasOffset ? JsonTrees.longOf(place.get("offset")) : -1);
     }
 
     /** Fails if a writer has stopped. */

@@ -2,9 +2,8 @@ package io.lograft.it.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.ClusterProbe;
 import io.lograft.client.Lograft;
 import io.lograft.client.TopicListing;
@@ -144,13 +143,14 @@ class ClusterProbeTest {
     /** Returns "LISTENER BROKER>LEADER" for each cell with latencies. */
     private static List<String> servedCells(String json) {
         List<String> served = new ArrayList<>();
-        JsonObject probe = JsonParser.parseString(json).getAsJsonObject().getAsJsonObject("probe");
-        for (JsonElement element : probe.getAsJsonArray("rows")) {
-            JsonObject row = element.getAsJsonObject();
-            row.getAsJsonArray("cells").asList().stream()
-                    .map(JsonElement::getAsJsonObject)
+        JsonNode probe = JsonTrees.parse(json).get("probe");
+        for (JsonNode element : probe.get("rows")) {
+            JsonNode row = element;
+            row.get("cells")
+                    .valueStream()
+                    .map(JsonTrees::object)
                     .filter(cell -> cell.has("writeMs") && cell.has("readMs"))
-                    .forEach(cell -> served.add(row.get("listener").getAsString() + " " + row.get("brokerId") + ">"
+                    .forEach(cell -> served.add(JsonTrees.text(row.get("listener")) + " " + row.get("brokerId") + ">"
                             + cell.get("leaderId")));
         }
         return served;

@@ -3,9 +3,8 @@ package io.lograft.it.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -220,13 +219,10 @@ class PlantedTroublesTest {
                         "lograft_schema_invalid_records");
         prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
         String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));
-        for (JsonElement panel :
-                JsonParser.parseString(dashboard).getAsJsonObject().getAsJsonArray("panels")) {
-            JsonObject target =
-                    panel.getAsJsonObject().getAsJsonArray("targets").get(0).getAsJsonObject();
+        for (JsonNode panel : JsonTrees.parse(dashboard).get("panels")) {
+            JsonNode target = panel.get("targets").get(0);
             // Some panels hide what is zero, such as clients that are not throttled.
-            prometheus.finds(target.get("expr")
-                    .getAsString()
+            prometheus.finds(JsonTrees.text(target.get("expr"))
                     .replace("$job", "lograft")
                     .replace("$__rate_interval", "1m")
                     .replace(" > 0", ""));

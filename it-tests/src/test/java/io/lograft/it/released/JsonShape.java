@@ -1,11 +1,7 @@
 package io.lograft.it.released;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,7 +14,7 @@ final class JsonShape {
     /** The fields of all documents, one a line. A field that is null in one and not in another has the other's type. */
     static Map<String, String> of(String lines) {
         Map<String, String> fields = new TreeMap<>();
-        lines.lines().filter(line -> !line.isBlank()).forEach(line -> add("", JsonParser.parseString(line), fields));
+        lines.lines().filter(line -> !line.isBlank()).forEach(line -> add("", JsonTrees.parse(line), fields));
         return fields;
     }
 
@@ -27,25 +23,16 @@ final class JsonShape {
         return today != null && (today.equals(released) || today.equals(NULL) || released.equals(NULL));
     }
 
-    private static void add(String path, JsonElement element, Map<String, String> fields) {
-        switch (element) {
-            case JsonObject object ->
-                object.entrySet()
-                        .forEach(field -> add(
-                                path.isEmpty() ? field.getKey() : path + "." + field.getKey(),
-                                field.getValue(),
-                                fields));
-            case JsonArray array -> {
+    private static void add(String path, JsonNode element, Map<String, String> fields) {
+        switch (element.getNodeType()) {
+            case OBJECT ->
+                element.forEachEntry((name, value) -> add(path.isEmpty() ? name : path + "." + name, value, fields));
+            case ARRAY -> {
                 fields.putIfAbsent(path + "[]", "list");
-                array.forEach(item -> add(path + "[]", item, fields));
+                element.forEach(item -> add(path + "[]", item, fields));
             }
-            case JsonPrimitive value -> fields.put(path, typeOf(value));
-            case JsonNull none -> fields.putIfAbsent(path, NULL);
-            default -> throw new IllegalArgumentException("no JSON value: " + element);
+            case NULL -> fields.putIfAbsent(path, NULL);
+            default -> fields.put(path, element.isNumber() ? "number" : element.isBoolean() ? "boolean" : "string");
         }
-    }
-
-    private static String typeOf(JsonPrimitive value) {
-        return value.isNumber() ? "number" : value.isBoolean() ? "boolean" : "string";
     }
 }

@@ -4,6 +4,7 @@ import static io.lograft.it.schema.RegistryCalls.encoded;
 import static io.lograft.it.schema.RegistryCalls.labelled;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.Main;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
@@ -99,7 +100,7 @@ class MovingSchemasTest {
                 .containsPattern("old +1 +3 +AVRO +deleted")
                 .containsPattern(":.eu:notes +1 +1 +JSON");
         assertThat(List.of(at(east).read("/schemas/ids/2"), at(east).read("/subjects/:.eu:notes/versions/1")))
-                .extracting(reply -> reply.json().get("schemaType").getAsString())
+                .extracting(reply -> JsonTrees.text(reply.json().get("schemaType")))
                 .containsExactly("PROTOBUF", "JSON");
         atEast.runs("schema config gap --mode IMPORT");
         at(east).send("POST", "/subjects/gap/versions", "{\"schema\":\"\\\"int\\\"\",\"id\":5000,\"version\":9}")

@@ -2,8 +2,9 @@ package io.lograft.it.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.it.fixtures.ClusterProcesses;
 import java.io.IOException;
 import java.net.URI;
@@ -22,17 +23,17 @@ public record RegistryCalls(HttpClient http, String url, Optional<String> author
 
     /** A response. */
     public record Reply(int status, String body) {
-        public JsonObject json() {
+        public JsonNode json() {
             assertThat(status).as(body).isEqualTo(200);
-            return JsonParser.parseString(body).getAsJsonObject();
+            return JsonTrees.parse(body);
         }
 
         public int id() {
-            return json().get("id").getAsInt();
+            return JsonTrees.intOf(json().get("id"));
         }
 
         public String schema() {
-            return json().get("schema").getAsString();
+            return JsonTrees.text(json().get("schema"));
         }
     }
 
@@ -57,8 +58,8 @@ public record RegistryCalls(HttpClient http, String url, Optional<String> author
     }
 
     public Reply register(String subject, String schema) throws IOException {
-        JsonObject body = new JsonObject();
-        body.addProperty("schema", schema);
+        ObjectNode body = JsonTrees.newObject();
+        body.put("schema", schema);
         return send("POST", "/subjects/" + subject + "/versions", body.toString());
     }
 

@@ -4,9 +4,8 @@ import static io.lograft.it.schema.RegistryCalls.labelled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
@@ -111,14 +110,12 @@ class SchemaRegistryTest {
 
         assertThat(acknowledged).hasSize(SCHEMAS);
         for (int broker : brokers.ids()) {
-            JsonArray all = JsonParser.parseString(
-                            at(broker).read("/schemas?subjectPrefix=killed-").body())
-                    .getAsJsonArray();
-            assertThat(all.asList().stream()
-                            .map(JsonElement::getAsJsonObject)
+            JsonNode all = JsonTrees.parse(
+                    at(broker).read("/schemas?subjectPrefix=killed-").body());
+            assertThat(all.valueStream()
+                            .map(JsonTrees::object)
                             .collect(Collectors.toMap(
-                                    one -> one.get("id").getAsInt(),
-                                    one -> one.get("schema").getAsString())))
+                                    one -> JsonTrees.intOf(one.get("id")), one -> JsonTrees.text(one.get("schema")))))
                     .isEqualTo(acknowledged);
         }
     }

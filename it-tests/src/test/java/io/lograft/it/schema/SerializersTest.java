@@ -2,7 +2,7 @@ package io.lograft.it.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.it.fixtures.ClusterProcesses;
@@ -86,10 +86,7 @@ class SerializersTest {
         WRITERS.forEach((topic, writers) -> assertThat(
                         operator.runs("consume " + topic + " --decode --from-beginning --until-end")
                                 .lines())
-                .map(line -> JsonParser.parseString(line)
-                        .getAsJsonObject()
-                        .get("writer")
-                        .getAsString())
+                .map(line -> JsonTrees.text(JsonTrees.parse(line).get("writer")))
                 .isEqualTo(writers));
         assertThat(operator.runs("consume lines --decode --from-beginning --until-end --output json")
                         .lines())

@@ -2,8 +2,8 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
@@ -202,15 +202,13 @@ class ApplyTest {
     void anAdministratorCanHandOverInOneRun() throws IOException {
         Operator leaving = user("leaving");
         admin.runs("security role add admin leaving");
-        JsonObject result = JsonParser.parseString(leaving.runs("apply --prune -o json", file("""
+        JsonNode result = JsonTrees.parse(leaving.runs("apply --prune -o json", file("""
                         owns: {roles: [admin]}
                         roles: [{name: admin, members: [coming]}]
                         topics: [{name: handed-over}]
-                        """)))
-                .getAsJsonObject();
-        assertThat(result.getAsJsonArray("steps"))
-                .extracting(step -> step.getAsJsonObject().get("action").getAsString() + " "
-                        + step.getAsJsonObject().get("done"))
+                        """)));
+        assertThat(result.get("steps"))
+                .extracting(step -> JsonTrees.text(step.get("action")) + " " + step.get("done"))
                 .containsExactly("create-topic true", "alter-access true");
         assertThat(leaving.tries("topic delete handed-over").err()).contains("AUTHORIZATION_FAILED");
     }

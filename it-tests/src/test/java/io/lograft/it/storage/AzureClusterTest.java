@@ -2,11 +2,11 @@ package io.lograft.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.app.remote.ObjectStoreFactory;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
@@ -112,19 +112,17 @@ class AzureClusterTest {
         try (ObjectStore table =
                 ObjectStoreFactory.open(AzuriteServer.CONTAINER_URL + "/lake/orders", azurite.access())) {
             String version = new String(table.get("metadata/version-hint.text"), StandardCharsets.UTF_8);
-            JsonObject metadata = JsonParser.parseString(
-                            new String(table.get("metadata/v" + version + ".metadata.json"), StandardCharsets.UTF_8))
-                    .getAsJsonObject();
-            JsonObject snapshot =
-                    metadata.getAsJsonArray("snapshots").asList().getLast().getAsJsonObject();
-            JsonObject summary = snapshot.getAsJsonObject("summary");
+            JsonNode metadata = JsonTrees.parse(
+                    new String(table.get("metadata/v" + version + ".metadata.json"), StandardCharsets.UTF_8));
+            JsonNode snapshot = metadata.get("snapshots").valueStream().toList().getLast();
+            JsonNode summary = snapshot.get("summary");
             List<ObjectStore.Listed> files = table.list("data/", "");
 
-            assertThat(metadata.get("location").getAsString()).isEqualTo(TABLE);
-            assertThat(snapshot.get("manifest-list").getAsString()).startsWith(TABLE + "/metadata/");
-            assertThat(summary.get("total-records").getAsInt()).isEqualTo(rows);
+            assertThat(JsonTrees.text(metadata.get("location"))).isEqualTo(TABLE);
+            assertThat(JsonTrees.text(snapshot.get("manifest-list"))).startsWith(TABLE + "/metadata/");
+            assertThat(JsonTrees.intOf(summary.get("total-records"))).isEqualTo(rows);
             assertThat(files.stream().mapToLong(ObjectStore.Listed::sizeBytes).sum())
-                    .isEqualTo(summary.get("total-files-size").getAsLong());
+                    .isEqualTo(JsonTrees.longOf(summary.get("total-files-size")));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.lograft.it.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
@@ -136,11 +136,8 @@ class TableFaultsTest {
     }
 
     private long rowsReportedIn(String group) {
-        JsonArray tables = JsonParser.parseString(operator.runs("table status -o json --group " + group))
-                .getAsJsonArray();
-        return tables.isEmpty()
-                ? 0
-                : tables.get(0).getAsJsonObject().get("rows").getAsLong();
+        JsonNode tables = JsonTrees.parse(operator.runs("table status -o json --group " + group));
+        return tables.isEmpty() ? 0 : JsonTrees.longOf(tables.get(0).get("rows"));
     }
 
     private List<String> finish(String options) throws Exception {

@@ -1,9 +1,8 @@
 package io.lograft.table.column;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -251,55 +250,54 @@ public final class TableColumns {
     }
 
     private static String encode(SortedMap<Integer, TableColumnLink> links) {
-        JsonObject all = new JsonObject();
+        ObjectNode all = JsonTrees.newObject();
         links.forEach((id, link) -> {
-            JsonObject json = new JsonObject();
+            ObjectNode json = JsonTrees.newObject();
             if (link.parentId() != TableColumnLink.TOP) {
-                json.addProperty("in", link.parentId());
+                json.put("in", link.parentId());
             }
-            json.addProperty("name", link.name());
+            json.put("name", link.name());
             if (link.isJson()) {
-                json.addProperty("json", true);
+                json.put("json", true);
             }
             if (!link.aliases().isEmpty()) {
-                JsonArray aliases = new JsonArray();
+                ArrayNode aliases = JsonTrees.newArray();
                 link.aliases().forEach(aliases::add);
-                json.add("aliases", aliases);
+                json.set("aliases", aliases);
             }
             if (!link.unit().isEmpty()) {
-                json.addProperty("unit", link.unit());
+                json.put("unit", link.unit());
             }
-            all.add(id.toString(), json);
+            all.set(id.toString(), json);
         });
-        return all.toString();
+        return JsonTrees.write(all);
     }
 
     private static SortedMap<Integer, TableColumnLink> decode(String text) {
         SortedMap<Integer, TableColumnLink> links = new TreeMap<>();
         try {
-            JsonParser.parseString(text == null ? "{}" : text)
-                    .getAsJsonObject()
-                    .asMap()
-                    .forEach((id, json) ->
-                            links.put(Integer.valueOf(id), decode(Integer.parseInt(id), json.getAsJsonObject())));
+            JsonTrees.parseObject(text == null ? "{}" : text)
+                    .forEachEntry((id, json) ->
+                            links.put(Integer.valueOf(id), decode(Integer.parseInt(id), JsonTrees.object(json))));
         } catch (RuntimeException unreadable) {
             throw new UnusableTableException("the table's property " + PROPERTY + " cannot be read", unreadable);
         }
         return links;
     }
 
-    private static TableColumnLink decode(int id, JsonObject json) {
+    private static TableColumnLink decode(int id, ObjectNode json) {
         return new TableColumnLink(
                         id,
-                        json.has("in") ? json.get("in").getAsInt() : TableColumnLink.TOP,
-                        json.get("name").getAsString(),
+                        json.has("in") ? JsonTrees.intOf(json.get("in")) : TableColumnLink.TOP,
+                        JsonTrees.text(json.get("name")),
                         json.has("json"),
                         json.has("aliases")
-                                ? json.getAsJsonArray("aliases").asList().stream()
-                                        .map(JsonElement::getAsString)
+                                ? JsonTrees.array(json.get("aliases"))
+                                        .valueStream()
+                                        .map(JsonTrees::text)
                                         .toList()
                                 : List.of(),
-                        json.has("unit") ? json.get("unit").getAsString() : "")
+                        json.has("unit") ? JsonTrees.text(json.get("unit")) : "")
                 .withoutNumberedFields();
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.table.commit;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -78,25 +78,25 @@ public record DatabaseCopyState(
         return what + ": " + doubts.stream().map(Doubt::cause).collect(Collectors.joining("; "));
     }
 
-    JsonObject encoded() {
-        JsonObject json = new JsonObject();
-        json.addProperty("time", newest.timeUs());
-        json.addProperty("phase", newest.phase().name());
-        json.addProperty("columns", asRanges(newest.columnIds()));
-        json.addProperty("formerColumns", asRanges(formerColumnIds));
-        json.addProperty("snapshot", snapshotUs);
-        json.addProperty("formerRows", formerRowsSinceUs);
-        JsonArray all = new JsonArray();
+    ObjectNode encoded() {
+        ObjectNode json = JsonTrees.newObject();
+        json.put("time", newest.timeUs());
+        json.put("phase", newest.phase().name());
+        json.put("columns", asRanges(newest.columnIds()));
+        json.put("formerColumns", asRanges(formerColumnIds));
+        json.put("snapshot", snapshotUs);
+        json.put("formerRows", formerRowsSinceUs);
+        ArrayNode all = JsonTrees.newArray();
         for (Doubt doubt : doubts) {
-            JsonArray parts = new JsonArray();
+            ArrayNode parts = JsonTrees.newArray();
             parts.add(doubt.cause());
             parts.add(doubt.upToUs());
             parts.add(doubt.voidAfterUs());
             parts.add(doubt.mayLackRows());
             all.add(parts);
         }
-        json.add("doubts", all);
-        json.addProperty("unconfirmed", unconfirmedRows);
+        json.set("doubts", all);
+        json.put("unconfirmed", unconfirmedRows);
         return json;
     }
 
@@ -113,24 +113,25 @@ public record DatabaseCopyState(
         return String.join(" ", ranges);
     }
 
-    static DatabaseCopyState decode(JsonObject json) {
+    static DatabaseCopyState decode(ObjectNode json) {
         return new DatabaseCopyState(
                 new Change(
-                        json.get("time").getAsLong(),
-                        Phase.valueOf(json.get("phase").getAsString()),
-                        idsIn(json.get("columns").getAsString())),
-                idsIn(json.get("formerColumns").getAsString()),
-                json.get("snapshot").getAsLong(),
-                json.get("formerRows").getAsLong(),
-                json.getAsJsonArray("doubts").asList().stream()
-                        .map(JsonElement::getAsJsonArray)
+                        JsonTrees.longOf(json.get("time")),
+                        Phase.valueOf(JsonTrees.text(json.get("phase"))),
+                        idsIn(JsonTrees.text(json.get("columns")))),
+                idsIn(JsonTrees.text(json.get("formerColumns"))),
+                JsonTrees.longOf(json.get("snapshot")),
+                JsonTrees.longOf(json.get("formerRows")),
+                JsonTrees.array(json.get("doubts"))
+                        .valueStream()
+                        .map(JsonTrees::array)
                         .map(parts -> new Doubt(
-                                parts.get(0).getAsString(),
-                                parts.get(1).getAsLong(),
-                                parts.get(2).getAsLong(),
-                                parts.get(3).getAsBoolean()))
+                                JsonTrees.text(parts.get(0)),
+                                JsonTrees.longOf(parts.get(1)),
+                                JsonTrees.longOf(parts.get(2)),
+                                parts.required(3).booleanValue()))
                         .toList(),
-                json.get("unconfirmed").getAsLong());
+                JsonTrees.longOf(json.get("unconfirmed")));
     }
 
     private static List<Integer> idsIn(String ranges) {

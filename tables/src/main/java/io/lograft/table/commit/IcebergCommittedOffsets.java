@@ -1,9 +1,9 @@
 package io.lograft.table.commit;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.table.IcebergTableKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,28 +119,28 @@ public record IcebergCommittedOffsets(
     }
 
     public String encoded() {
-        JsonObject json = new JsonObject();
-        json.addProperty("version", upsert.isPresent() ? UPSERT_VERSION : APPEND_VERSION);
-        json.addProperty("cluster", origin.clusterId());
-        json.addProperty("topic", origin.topicId());
-        json.addProperty("errorRows", errorRows);
-        json.addProperty("offsets", encoded(marks));
+        ObjectNode json = JsonTrees.newObject();
+        json.put("version", upsert.isPresent() ? UPSERT_VERSION : APPEND_VERSION);
+        json.put("cluster", origin.clusterId());
+        json.put("topic", origin.topicId());
+        json.put("errorRows", errorRows);
+        json.put("offsets", encoded(marks));
         if (!former.isEmpty()) {
-            JsonObject topics = new JsonObject();
-            former.forEach((id, last) -> topics.addProperty(id, encoded(last)));
-            json.add("former", topics);
+            ObjectNode topics = JsonTrees.newObject();
+            former.forEach((id, last) -> topics.put(id, encoded(last)));
+            json.set("former", topics);
         }
         if (epochBase != 0) {
-            json.addProperty("epochBase", epochBase);
+            json.put("epochBase", epochBase);
         }
         if (highestEpoch > highestEpochOf(marks)) {
-            json.addProperty("highestEpoch", highestEpoch);
+            json.put("highestEpoch", highestEpoch);
         }
-        upsert.ifPresent(state -> json.add("upsert", state.encoded()));
+        upsert.ifPresent(state -> json.set("upsert", state.encoded()));
         if (!compaction.equals(TableCompactionState.NONE)) {
-            json.add("compaction", compaction.encoded());
+            json.set("compaction", compaction.encoded());
         }
-        return json.toString();
+        return JsonTrees.write(json);
     }
 
     private static String encoded(Map<Integer, TableSourceOffset> marks) {
@@ -158,30 +158,29 @@ public record IcebergCommittedOffsets(
 
     /** Throws an unchecked exception for any other text, and for the position of a later version. */
     public static IcebergCommittedOffsets decode(String text) {
-        JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-        if (json.get("version").getAsInt() > UPSERT_VERSION) {
+        ObjectNode json = JsonTrees.parseObject(text);
+        if (JsonTrees.intOf(json.get("version")) > UPSERT_VERSION) {
             throw new IllegalArgumentException("a later version of Lograft has written it");
         }
         Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
         if (json.has("former")) {
-            json.getAsJsonObject("former").asMap().forEach((id, last) -> former.put(id, decodeMarks(last)));
+            JsonTrees.object(json.get("former")).forEachEntry((id, last) -> former.put(id, decodeMarks(last)));
         }
         return new IcebergCommittedOffsets(
-                new TableSourceTopicId(
-                        json.get("cluster").getAsString(), json.get("topic").getAsString()),
+                new TableSourceTopicId(JsonTrees.text(json.get("cluster")), JsonTrees.text(json.get("topic"))),
                 decodeMarks(json.get("offsets")),
-                json.get("errorRows").getAsLong(),
+                JsonTrees.longOf(json.get("errorRows")),
                 former,
-                json.has("epochBase") ? json.get("epochBase").getAsInt() : 0,
-                json.has("highestEpoch") ? json.get("highestEpoch").getAsInt() : -1,
-                Optional.ofNullable(json.getAsJsonObject("upsert")).map(UpsertTableState::decode),
+                json.has("epochBase") ? JsonTrees.intOf(json.get("epochBase")) : 0,
+                json.has("highestEpoch") ? JsonTrees.intOf(json.get("highestEpoch")) : -1,
+                Optional.ofNullable(json.get("upsert")).map(JsonTrees::object).map(UpsertTableState::decode),
                 json.has("compaction")
-                        ? TableCompactionState.decode(json.getAsJsonObject("compaction"))
+                        ? TableCompactionState.decode(JsonTrees.object(json.get("compaction")))
                         : TableCompactionState.NONE);
     }
 
-    private static Map<Integer, TableSourceOffset> decodeMarks(JsonElement offsets) {
-        return offsets.isJsonObject() ? decodePairs(offsets.getAsJsonObject()) : decodeWords(offsets.getAsString());
+    private static Map<Integer, TableSourceOffset> decodeMarks(JsonNode offsets) {
+        return offsets.isObject() ? decodePairs(JsonTrees.object(offsets)) : decodeWords(JsonTrees.text(offsets));
     }
 
     private static Map<Integer, TableSourceOffset> decodeWords(String offsets) {
@@ -198,13 +197,13 @@ public record IcebergCommittedOffsets(
         return marks;
     }
 
-    private static Map<Integer, TableSourceOffset> decodePairs(JsonObject offsets) {
+    private static Map<Integer, TableSourceOffset> decodePairs(ObjectNode offsets) {
         Map<Integer, TableSourceOffset> marks = new HashMap<>();
-        offsets.asMap().forEach((partition, value) -> {
-            JsonArray pair = value.getAsJsonArray();
+        offsets.forEachEntry((partition, value) -> {
+            ArrayNode pair = JsonTrees.array(value);
             marks.put(
                     Integer.valueOf(partition),
-                    new TableSourceOffset(pair.get(0).getAsLong(), pair.get(1).getAsInt()));
+                    new TableSourceOffset(JsonTrees.longOf(pair.get(0)), JsonTrees.intOf(pair.get(1))));
         });
         return marks;
     }

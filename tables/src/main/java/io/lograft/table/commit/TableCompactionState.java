@@ -1,6 +1,7 @@
 package io.lograft.table.commit;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,20 +22,19 @@ public record TableCompactionState(long completeAtMs, Map<Integer, Long> settled
         settled = Map.copyOf(settled);
     }
 
-    JsonObject encoded() {
-        JsonObject offsets = new JsonObject();
-        new TreeMap<>(settled).forEach((partition, offset) -> offsets.addProperty(partition.toString(), offset));
-        JsonObject json = new JsonObject();
-        json.addProperty("completeAt", completeAtMs);
-        json.add("settled", offsets);
+    ObjectNode encoded() {
+        ObjectNode offsets = JsonTrees.newObject();
+        new TreeMap<>(settled).forEach((partition, offset) -> offsets.put(partition.toString(), offset));
+        ObjectNode json = JsonTrees.newObject();
+        json.put("completeAt", completeAtMs);
+        json.set("settled", offsets);
         return json;
     }
 
-    static TableCompactionState decode(JsonObject json) {
+    static TableCompactionState decode(ObjectNode json) {
         Map<Integer, Long> settled = new HashMap<>();
-        json.getAsJsonObject("settled")
-                .asMap()
-                .forEach((partition, offset) -> settled.put(Integer.valueOf(partition), offset.getAsLong()));
-        return new TableCompactionState(json.get("completeAt").getAsLong(), settled);
+        JsonTrees.object(json.get("settled"))
+                .forEachEntry((partition, offset) -> settled.put(Integer.valueOf(partition), JsonTrees.longOf(offset)));
+        return new TableCompactionState(JsonTrees.longOf(json.get("completeAt")), settled);
     }
 }

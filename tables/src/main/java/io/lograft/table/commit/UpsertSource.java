@@ -1,6 +1,7 @@
 package io.lograft.table.commit;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 
 /**
  * What the records of a table with upserts have had in common so far. A text is empty until a record has shown it.
@@ -13,26 +14,26 @@ import com.google.gson.JsonObject;
 public record UpsertSource(String keyForm, String keyType, String table, boolean hasOtherTables) {
     static final UpsertSource UNKNOWN = new UpsertSource("", "", "", false);
 
-    void addTo(JsonObject json) {
+    void addTo(ObjectNode json) {
         add(json, "key", keyForm);
         add(json, "keyType", keyType);
         add(json, "table", table);
         if (hasOtherTables) {
-            json.addProperty("otherTables", true);
+            json.put("otherTables", true);
         }
     }
 
-    private static void add(JsonObject json, String name, String text) {
+    private static void add(ObjectNode json, String name, String text) {
         if (!text.isEmpty()) {
-            json.addProperty(name, text);
+            json.put(name, text);
         }
     }
 
-    static UpsertSource decode(JsonObject json) {
+    static UpsertSource decode(ObjectNode json) {
         return new UpsertSource(text(json, "key"), text(json, "keyType"), text(json, "table"), json.has("otherTables"));
     }
 
-    private static String text(JsonObject json, String name) {
-        return json.has(name) ? json.get(name).getAsString() : "";
+    private static String text(ObjectNode json, String name) {
+        return json.has(name) ? JsonTrees.text(json.get(name)) : "";
     }
 }

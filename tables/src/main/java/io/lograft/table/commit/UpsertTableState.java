@@ -1,7 +1,8 @@
 package io.lograft.table.commit;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.Optional;
 
 /**
@@ -27,27 +28,26 @@ public record UpsertTableState(
         return copy.map(DatabaseCopyState::difference).orElse("");
     }
 
-    JsonObject encoded() {
-        JsonObject json = new JsonObject();
-        json.addProperty("rows", rows);
+    ObjectNode encoded() {
+        ObjectNode json = JsonTrees.newObject();
+        json.put("rows", rows);
         source.addTo(json);
         truncation.ifPresent(order -> {
-            JsonArray pair = new JsonArray();
+            ArrayNode pair = JsonTrees.newArray();
             pair.add(order.partition());
             pair.add(order.timeUs());
-            json.add("truncation", pair);
+            json.set("truncation", pair);
         });
-        copy.ifPresent(state -> json.add("copy", state.encoded()));
+        copy.ifPresent(state -> json.set("copy", state.encoded()));
         return json;
     }
 
-    static UpsertTableState decode(JsonObject json) {
+    static UpsertTableState decode(ObjectNode json) {
         return new UpsertTableState(
-                json.get("rows").getAsLong(),
+                JsonTrees.longOf(json.get("rows")),
                 UpsertSource.decode(json),
-                Optional.ofNullable(json.getAsJsonArray("truncation"))
-                        .map(pair -> new ChangeOrder(
-                                pair.get(0).getAsInt(), pair.get(1).getAsLong())),
-                Optional.ofNullable(json.getAsJsonObject("copy")).map(DatabaseCopyState::decode));
+                Optional.ofNullable(json.get("truncation"))
+                        .map(pair -> new ChangeOrder(JsonTrees.intOf(pair.get(0)), JsonTrees.longOf(pair.get(1)))),
+                Optional.ofNullable(json.get("copy")).map(JsonTrees::object).map(DatabaseCopyState::decode));
     }
 }

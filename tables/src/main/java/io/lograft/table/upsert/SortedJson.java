@@ -1,11 +1,9 @@
 package io.lograft.table.upsert;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import java.util.TreeMap;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 
 /** Sorts the properties in the JSON texts of one key, because their order means nothing. Numbers keep their digits. */
 final class SortedJson {
@@ -13,17 +11,17 @@ final class SortedJson {
 
     /** A text in which no object has several properties stays as it is, as tables of all versions have stored it. */
     String sort(String text) throws InvalidRecordException {
-        JsonElement json;
+        JsonNode json;
         try {
-            json = JsonParser.parseString(text);
-        } catch (JsonParseException tooDeep) {
+            json = JsonTrees.parse(text);
+        } catch (IllegalArgumentException tooDeep) {
             throw new InvalidRecordException("its key has JSON that cannot be compared: " + tooDeep.getMessage());
         }
         if (!hasSeveralProperties(json)) {
             return text;
         }
         hasSeveralProperties = true;
-        return sorted(json).toString();
+        return JsonTrees.write(sorted(json));
     }
 
     /** Returns true if a text so far has had properties that can have another order. */
@@ -31,26 +29,20 @@ final class SortedJson {
         return hasSeveralProperties;
     }
 
-    private static boolean hasSeveralProperties(JsonElement json) {
-        return switch (json) {
-            case JsonObject object ->
-                object.size() > 1 || object.asMap().values().stream().anyMatch(SortedJson::hasSeveralProperties);
-            case JsonArray array -> array.asList().stream().anyMatch(SortedJson::hasSeveralProperties);
-            default -> false;
-        };
+    private static boolean hasSeveralProperties(JsonNode json) {
+        return (json.isObject() && json.size() > 1) || json.valueStream().anyMatch(SortedJson::hasSeveralProperties);
     }
 
-    private static JsonElement sorted(JsonElement json) {
+    private static JsonNode sorted(JsonNode json) {
         return switch (json) {
-            case JsonObject object -> {
-                JsonObject sorted = new JsonObject();
-                new TreeMap<>(object.asMap()).forEach((name, value) -> sorted.add(name, sorted(value)));
+            case ObjectNode object -> {
+                ObjectNode sorted = JsonTrees.newObject();
+                JsonTrees.sortedMembers(object).forEach((name, value) -> sorted.set(name, sorted(value)));
                 yield sorted;
             }
-            case JsonArray array -> {
-                array.asList().replaceAll(SortedJson::sorted);
-                yield array;
-            }
+            case ArrayNode array ->
+                JsonTrees.newArray()
+                        .addAll(array.valueStream().map(SortedJson::sorted).toList());
             default -> json;
         };
     }

@@ -1,8 +1,7 @@
 package io.lograft.table.upsert;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.table.decode.DecodedTableRow;
 import java.util.Map;
 import java.util.Optional;
@@ -62,9 +61,9 @@ public final class WholeRowChecker {
 
     private static boolean isEnvelope(String text) {
         try {
-            return JsonParser.parseString(text) instanceof JsonObject json
-                    && json.keySet().containsAll(DebeziumEnvelope.FIELDS);
-        } catch (JsonParseException notJson) {
+            JsonNode json = JsonTrees.parse(text);
+            return DebeziumEnvelope.FIELDS.stream().allMatch(json::has);
+        } catch (IllegalArgumentException notJson) {
             return false;
         }
     }

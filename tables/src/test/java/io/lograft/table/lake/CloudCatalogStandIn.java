@@ -2,10 +2,10 @@ package io.lograft.table.lake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.lograft.broker.remote.s3.AwsKeys;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,13 +124,11 @@ final class CloudCatalogStandIn implements AutoCloseable {
     }
 
     private static CreateTableRequest createRequestIn(String text) {
-        JsonObject json = JsonParser.parseString(text).getAsJsonObject();
+        JsonNode json = JsonTrees.parse(text);
         CreateTableRequest.Builder request = CreateTableRequest.builder()
-                .withName(json.get("name").getAsString())
+                .withName(JsonTrees.text(json.get("name")))
                 .withSchema(SchemaParser.fromJson(json.get("schema").toString()));
-        json.getAsJsonObject("properties")
-                .asMap()
-                .forEach((name, value) -> request.setProperty(name, value.getAsString()));
+        json.get("properties").forEachEntry((name, value) -> request.setProperty(name, JsonTrees.text(value)));
         return request.build();
     }
 

@@ -1,8 +1,9 @@
 package io.lograft.broker.access;
 
-import com.google.gson.JsonObject;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.text.JsonText;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class AuditLogger {
 
     private final AuditSink lines;
     private final Clock clock;
-    private final Map<JsonObject, Long> quietUntilMs = new ConcurrentHashMap<>();
+    private final Map<Map<String, String>, Long> quietUntilMs = new ConcurrentHashMap<>();
     private final Map<CallerIdentity, Integer> refusalCounts = new ConcurrentHashMap<>();
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
@@ -67,17 +68,17 @@ public final class AuditLogger {
             refusalCounts.merge(who, 1, Integer::sum);
             return;
         }
-        JsonObject entry = new JsonObject();
-        entry.addProperty("audit", event.name().toLowerCase(Locale.ROOT));
-        entry.addProperty("user", shortened(who.name()));
-        entry.addProperty("proof", who.proof().name().toLowerCase(Locale.ROOT));
-        entry.addProperty("host", who.host());
+        Map<String, String> entry = new LinkedHashMap<>();
+        entry.put("audit", event.name().toLowerCase(Locale.ROOT));
+        entry.put("user", shortened(who.name()));
+        entry.put("proof", who.proof().name().toLowerCase(Locale.ROOT));
+        entry.put("host", who.host());
         if ((event == Event.LOGIN || event == Event.RENEWED) && !who.groups().isEmpty()) {
-            entry.addProperty("groups", shortened(who.groups().toString()));
+            entry.put("groups", shortened(who.groups().toString()));
         }
         for (int at = 0; at < details.length; at += 2) {
             // Only an authorized change gets a long line.
-            entry.addProperty(
+            entry.put(
                     details[at],
                     shortened(details[at + 1], event == Event.CHANGE ? DETAILS_LENGTH_MAX : TEXT_LENGTH_MAX));
         }
@@ -85,10 +86,15 @@ public final class AuditLogger {
             if (REFUSALS.contains(event)) {
                 refusalCounts.merge(who, 1, Integer::sum);
             }
-            JsonObject line = new JsonObject();
-            line.addProperty("time", Instant.ofEpochMilli(clock.wallMs()).toString());
-            entry.asMap().forEach(line::add);
-            lines.write(line.toString());
+            lines.write(JsonText.write(json -> {
+                json.writeStartObject();
+                json.writeStringField(
+                        "time", Instant.ofEpochMilli(clock.wallMs()).toString());
+                for (Map.Entry<String, String> field : entry.entrySet()) {
+                    json.writeStringField(field.getKey(), field.getValue());
+                }
+                json.writeEndObject();
+            }));
         }
     }
 
@@ -112,7 +118,7 @@ public final class AuditLogger {
         }
     }
 
-    private boolean isFirstInQuietPeriod(JsonObject entry, Event event) {
+    private boolean isFirstInQuietPeriod(Map<String, String> entry, Event event) {
         long nowMs = clock.nowMs();
         if (nowMs < quietUntilMs.getOrDefault(entry, nowMs)) {
             return false;

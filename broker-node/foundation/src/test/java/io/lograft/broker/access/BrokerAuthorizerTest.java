@@ -2,11 +2,11 @@ package io.lograft.broker.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
@@ -53,10 +53,7 @@ class BrokerAuthorizerTest {
         access.authorizer.tick();
 
         assertThat(access.audited).hasSize(21).noneMatch(line -> line.contains("\n"));
-        assertThat(JsonParser.parseString(access.audited.getFirst())
-                        .getAsJsonObject()
-                        .get("resource")
-                        .getAsString())
+        assertThat(JsonTrees.text(JsonTrees.parse(access.audited.getFirst()).get("resource")))
                 .isEqualTo("group:\"}\n0");
         assertThat(access.audited.getLast()).contains("\"refusals\":\"980\"");
     }

@@ -1,7 +1,8 @@
 package io.lograft.broker.console;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;
@@ -40,59 +41,50 @@ record JsonFieldCondition(boolean isOfKey, List<String> path, Operator operator,
     /**
      * Evaluates the condition, also below the "payload" of a Kafka Connect envelope. Throws if the text is not JSON.
      */
-    boolean holdsIn(JsonReader json) throws IOException {
+    boolean holdsIn(JsonParser json) throws IOException {
+        if (json.nextToken() == null) {
+            throw new JsonParseException(json, "the text is empty");
+        }
         return holds(json, 0, true);
     }
 
-    private boolean holds(JsonReader json, int depth, boolean isTop) throws IOException {
-        JsonToken token = json.peek();
+    private boolean holds(JsonParser json, int depth, boolean isTop) throws IOException {
+        JsonToken token = json.currentToken();
         boolean holds = false;
         if (depth == path.size() && operator == Operator.EXISTS) {
-            json.skipValue();
+            json.skipChildren();
             holds = true;
-        } else if (token == JsonToken.BEGIN_ARRAY) {
-            json.beginArray();
-            while (json.hasNext()) {
+        } else if (token == JsonToken.START_ARRAY) {
+            while (json.nextToken() != JsonToken.END_ARRAY) {
                 holds |= holds(json, depth, false);
             }
-            json.endArray();
-        } else if (depth < path.size() && token == JsonToken.BEGIN_OBJECT) {
+        } else if (depth < path.size() && token == JsonToken.START_OBJECT) {
             holds = holdsInObject(json, depth, isTop);
-        } else if (depth < path.size() || token == JsonToken.BEGIN_OBJECT) {
-            json.skipValue();
+        } else if (depth < path.size() || token == JsonToken.START_OBJECT) {
+            json.skipChildren();
             holds = depth == path.size() && operator == Operator.DIFFERS;
         } else {
-            holds = compare(token, scalar(json, token));
+            holds = compare(token, json.getText());
         }
         return holds;
     }
 
-    private boolean holdsInObject(JsonReader json, int depth, boolean isTop) throws IOException {
+    private boolean holdsInObject(JsonParser json, int depth, boolean isTop) throws IOException {
         boolean holds = false;
         boolean holdsInPayload = false;
         boolean hasSchema = false;
-        json.beginObject();
-        while (json.hasNext()) {
-            String name = json.nextName();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            json.nextToken();
             hasSchema |= name.equals("schema");
             if (name.equals(path.get(depth))) {
                 holds |= holds(json, depth + 1, false);
             } else if (isTop && name.equals("payload")) {
                 holdsInPayload = holds(json, depth, false);
             } else {
-                json.skipValue();
+                json.skipChildren();
             }
         }
-        json.endObject();
         return holds || (hasSchema && holdsInPayload);
-    }
-
-    private static String scalar(JsonReader json, JsonToken token) throws IOException {
-        if (token == JsonToken.NULL) {
-            json.nextNull();
-            return "null";
-        }
-        return token == JsonToken.BOOLEAN ? Boolean.toString(json.nextBoolean()) : json.nextString();
     }
 
     private boolean compare(JsonToken token, String found) {
@@ -104,7 +96,7 @@ record JsonFieldCondition(boolean isOfKey, List<String> path, Operator operator,
             case AT_MOST -> order.filter(sign -> sign <= 0).isPresent();
             case ABOVE -> order.filter(sign -> sign > 0).isPresent();
             case AT_LEAST -> order.filter(sign -> sign >= 0).isPresent();
-            case CONTAINS -> token != JsonToken.NULL && found.contains(text);
+            case CONTAINS -> token != JsonToken.VALUE_NULL && found.contains(text);
             case EXISTS -> true;
         };
     }
@@ -119,7 +111,7 @@ record JsonFieldCondition(boolean isOfKey, List<String> path, Operator operator,
                     ? Optional.of(new BigDecimal(found).compareTo(new BigDecimal(text)))
                     : Optional.empty();
         }
-        boolean isComparable = token == JsonToken.STRING || (!isQuoted && found.equals(text));
+        boolean isComparable = token == JsonToken.VALUE_STRING || (!isQuoted && found.equals(text));
         return isComparable ? Optional.of(found.compareTo(text)) : Optional.empty();
     }
 }

@@ -1,9 +1,9 @@
 package io.lograft.broker.console;
 
-import com.google.gson.stream.JsonReader;
+import com.fasterxml.jackson.core.JsonParser;
 import io.lograft.broker.schema.DecodedKeyOrValue;
+import io.lograft.broker.text.JsonText;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -59,8 +59,8 @@ record RecordSearchJsonFilter(List<List<JsonFieldCondition>> alternatives) {
             if (json.isEmpty()) {
                 return false;
             }
-            try {
-                return condition.holdsIn(new JsonReader(new StringReader(json)));
+            try (JsonParser parser = JsonText.parser(json)) {
+                return condition.holdsIn(parser);
             } catch (IOException malformed) {
                 json = unreadable("is not JSON");
                 return false;

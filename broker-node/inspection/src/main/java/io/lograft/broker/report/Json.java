@@ -1,10 +1,9 @@
 package io.lograft.broker.report;
 
-import com.google.gson.stream.JsonWriter;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lograft.broker.text.JsonText;
 import io.lograft.model.TopicId;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -84,40 +83,39 @@ public final class Json {
 
     /** JSON text of a value; throws IllegalArgumentException for a type that JSON has no form for. */
     public static String write(Object value) {
-        StringWriter text = new StringWriter();
-        try {
-            JsonWriter writer = new JsonWriter(text);
-            writer.setSerializeNulls(true);
-            write(value, writer);
-            writer.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return text.toString();
+        return JsonText.write(writer -> write(value, writer));
     }
 
-    private static void write(Object value, JsonWriter writer) throws IOException {
+    private static void write(Object value, JsonGenerator writer) throws IOException {
         switch (value) {
-            case null -> writer.nullValue();
-            case Verbatim json -> writer.jsonValue(json.text());
-            case Number number -> writer.value(number);
-            case Boolean bool -> writer.value(bool);
-            case CharSequence text -> writer.value(text.toString());
+            case null -> writer.writeNull();
+            case Verbatim json -> writer.writeRawValue(json.text());
+            case Number number -> writer.writeNumber(finite(number).toString());
+            case Boolean bool -> writer.writeBoolean(bool);
+            case CharSequence text -> writer.writeString(text.toString());
             case Collection<?> list -> {
-                writer.beginArray();
+                writer.writeStartArray();
                 for (Object element : list) {
                     write(plain(element), writer);
                 }
-                writer.endArray();
+                writer.writeEndArray();
             }
             default -> {
-                writer.beginObject();
+                writer.writeStartObject();
                 for (Field field : fields(value)) {
-                    write(field.value(), writer.name(field.name()));
+                    writer.writeFieldName(field.name());
+                    write(field.value(), writer);
                 }
-                writer.endObject();
+                writer.writeEndObject();
             }
         }
+    }
+
+    private static Number finite(Number number) {
+        if ((number instanceof Double || number instanceof Float) && !Double.isFinite(number.doubleValue())) {
+            throw new IllegalArgumentException("no JSON form for " + number);
+        }
+        return number;
     }
 
     /** The fields of a record or a map, for the forms of a document that people read. */

@@ -2,21 +2,21 @@ package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.broker.text.JsonSurrogateEscapes;
+import io.lograft.broker.text.JsonText;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,20 +24,16 @@ import java.util.function.Consumer;
  * Reads and writes the REST API's JSON as a stream of tokens, so that a body takes no more memory than its records.
  * Pure.
  *
- * <p>It uses Jackson, because Gson's reader does not report the byte position of a value.
+ * <p>A body's parser reads each byte as one character. So it tells the byte at which a value begins, and a record that is
+ * not UTF-8 does not spoil the others. Take a string from it with {@link #textOf}.
  */
 final class JsonBodies {
-    /** For generators, and for parsers of text. By default a factory would keep thousands of names of any length. */
+    /** By default a factory would keep thousands of names of any length. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 
     private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");
-
-    /** Writes one JSON value. */
-    interface Writing {
-        void write(JsonGenerator json) throws IOException;
-    }
 
     /** Reads JSON from the parser's current position on. */
     interface Reading {
@@ -46,7 +42,7 @@ final class JsonBodies {
 
     private JsonBodies() {}
 
-    static WebResponse response(int status, Writing writing) {
+    static WebResponse response(int status, JsonText.Writing writing) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             writing.write(json);
@@ -94,20 +90,27 @@ final class JsonBodies {
 
     /** Returns the current value byte for byte, so that no number loses a digit, and moves to its end. */
     static ByteString bytesOf(JsonParser json, ByteString body) throws IOException {
-        int start = (int) json.currentTokenLocation().getByteOffset();
+        int start = (int) json.currentTokenLocation().getCharOffset();
         if (json.currentToken().isNumeric()) {
             // Outside of arrays and objects, the parser has also read the space that ends a number.
             return body.substring(start, start + json.getTextLength());
         }
         json.skipChildren().finishToken();
-        return body.substring(start, (int) json.currentLocation().getByteOffset());
+        return body.substring(start, (int) json.currentLocation().getCharOffset());
+    }
+
+    /** Returns the content of the current string. */
+    static String textOf(JsonParser json, ByteString body) throws IOException {
+        try (JsonParser string = FACTORY.createParser(bytesOf(json, body).toStringUtf8())) {
+            return string.nextTextValue();
+        }
     }
 
     /** Returns why a record with this part of a body is refused, although the other records can be read. */
     static Optional<Failure> textFault(ByteString part) {
-        return BrokenTextMaskingInputStream.hasBrokenUtf8(part)
-                ? Optional.of(new Failure(ErrorCode.INVALID_REQUEST, "it is not UTF-8 text"))
-                : Optional.empty();
+        return part.isValidUtf8()
+                ? Optional.empty()
+                : Optional.of(new Failure(ErrorCode.INVALID_REQUEST, "it is not UTF-8 text"));
     }
 
     /**
@@ -117,7 +120,7 @@ final class JsonBodies {
      */
     static ByteString compact(ByteString value) throws IOException {
         ByteString.Output bytes = ByteString.newOutput();
-        try (JsonParser json = unmaskedParser(value);
+        try (JsonParser json = FACTORY.createParser(value.toStringUtf8());
                 JsonGenerator out = FACTORY.createGenerator(bytes)) {
             while (json.nextToken() != null) {
                 if (json.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
@@ -130,27 +133,6 @@ final class JsonBodies {
         return bytes.toByteString();
     }
 
-    /** Only the parser for text takes half of a pair in a name, and only that for bytes takes overlong UTF-8. */
-    private static JsonParser unmaskedParser(ByteString value) throws IOException {
-        return value.isValidUtf8() ? textParser(value.toStringUtf8()) : byteParser(value.newInput());
-    }
-
-    private static JsonParser textParser(String text) throws IOException {
-        return FACTORY.createParser(JsonSurrogateEscapes.unescape(text));
-    }
-
-    /**
-     * Returns a parser that knows the byte at which each token begins. It must not detect other encodings than UTF-8
-     * for that, and needs a table of names. A shared factory would keep that table, and pass it to other requests.
-     */
-    private static JsonParser byteParser(InputStream bytes) throws IOException {
-        return JsonFactory.builder()
-                .disable(JsonFactory.Feature.CHARSET_DETECTION)
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                .build()
-                .createParser(bytes);
-    }
-
     private static String asDouble(String number) {
         String rewritten = Double.toString(Double.parseDouble(number));
         try {
@@ -161,14 +143,14 @@ final class JsonBodies {
     }
 
     private static void read(ByteString body, Reading reading) {
-        try (JsonParser json = byteParser(new BrokenTextMaskingInputStream(body))) {
-            reading.read(json);
-        } catch (JsonProcessingException malformed) {
-            JsonLocation place = malformed.getLocation();
-            throw RestErrorException.invalid("the body is malformed"
-                    + (place == null ? "" : " at line " + place.getLineNr() + ", column " + place.getColumnNr())
-                    + ": "
-                    + malformed.getOriginalMessage().replaceFirst(" \\((start marker|for \\w+ starting) at .*", ""));
+        try (JsonParser json =
+                FACTORY.createParser(new InputStreamReader(body.newInput(), StandardCharsets.ISO_8859_1))) {
+            try {
+                reading.read(json);
+            } catch (JsonProcessingException malformed) {
+                throw RestErrorException.invalid("the body is malformed at " + JsonText.describe(malformed, json)
+                        + (body.isValidUtf8() ? "" : "; it is not UTF-8 text"));
+            }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -176,7 +158,7 @@ final class JsonBodies {
 
     /** Returns true if the text is exactly one JSON value. */
     static boolean isValue(String text) {
-        try (JsonParser json = textParser(text)) {
+        try (JsonParser json = FACTORY.createParser(text)) {
             return json.nextToken() != null && json.skipChildren().nextToken() == null;
         } catch (IOException malformed) {
             return false;

@@ -48,9 +48,9 @@ final class RestBatchBodyParser {
             expect(JsonToken.START_ARRAY, "an array");
             while (json.nextToken() != JsonToken.END_ARRAY) {
                 List<Failure> faults = new ArrayList<>();
-                int start = (int) json.currentTokenLocation().getByteOffset();
+                int start = (int) json.currentTokenLocation().getCharOffset();
                 records.add(record(faults));
-                int end = (int) json.currentLocation().getByteOffset();
+                int end = (int) json.currentLocation().getCharOffset();
                 JsonBodies.textFault(body.substring(start, end)).ifPresent(faults::add);
                 if (!faults.isEmpty()) {
                     records.refuse(records.size() - 1, faults.getFirst());
@@ -125,10 +125,11 @@ final class RestBatchBodyParser {
     }
 
     private ByteString base64() throws IOException {
+        expect(JsonToken.VALUE_STRING, "a string");
         try {
             // The program base64 breaks its lines.
             return UnsafeByteOperations.unsafeWrap(
-                    Base64.getDecoder().decode(text().replace("\n", "").replace("\r", "")));
+                    Base64.getDecoder().decode(json.getText().replace("\n", "").replace("\r", "")));
         } catch (IllegalArgumentException malformed) {
             throw invalid("is not Base64");
         }
@@ -136,7 +137,7 @@ final class RestBatchBodyParser {
 
     private String text() throws IOException {
         expect(JsonToken.VALUE_STRING, "a string");
-        return json.getText();
+        return JsonBodies.textOf(json, body);
     }
 
     /** A number that is no time is a fault of its record. Any other value makes the body malformed. */

@@ -2,32 +2,31 @@ package io.lograft.broker.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.text.JsonTrees;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The OpenAPI file, as a judge of what the routes take and give. */
 final class OpenApiFile {
-    static final JsonObject ROOT = JsonParser.parseString(RestApi.openApi()).getAsJsonObject();
+    static final JsonNode ROOT = JsonTrees.parse(RestApi.openApi());
 
     private OpenApiFile() {}
 
-    static JsonObject operation(RestApiRoute route) {
+    static JsonNode operation(RestApiRoute route) {
         return child(ROOT, "paths", route.path(), route.method().toLowerCase(Locale.ROOT));
     }
 
     /** Follows the names, and each reference on the way. */
-    static JsonObject child(JsonElement start, String... names) {
-        JsonObject at = start.getAsJsonObject();
+    static JsonNode child(JsonNode start, String... names) {
+        JsonNode at = start;
         if (at.has("$ref")) {
-            at = child(ROOT, at.get("$ref").getAsString().substring(2).split("/", -1));
+            at = child(ROOT, JsonTrees.text(at.get("$ref")).substring(2).split("/", -1));
         }
         for (String name : names) {
-            assertThat(at.keySet()).contains(name);
+            assertThat(at.propertyStream().map(Map.Entry::getKey)).contains(name);
             at = child(at.get(name));
         }
         return at;
@@ -35,50 +34,46 @@ final class OpenApiFile {
 
     static void assertDescribes(RestApiRoute route, WebResponse response) {
         String status = response.status() < 300 ? Integer.toString(response.status()) : "default";
-        JsonObject described = child(operation(route), "responses", status);
+        JsonNode described = child(operation(route), "responses", status);
         response.headers().keySet().stream()
                 .filter(header -> header.startsWith("Lograft-"))
                 .forEach(header -> child(described, "headers", header));
         if (!response.body().isEmpty()) {
             assertFits(
                     child(described, "content", response.headers().get("Content-Type"), "schema"),
-                    JsonParser.parseString(response.body()));
+                    JsonTrees.parse(response.body()));
         }
     }
 
     /** Stricter than JSON Schema, as every field must be described. */
-    static void assertFits(JsonObject schema, JsonElement value) {
+    static void assertFits(JsonNode schema, JsonNode value) {
         if (schema.has("type")) {
             assertThat(listOf(schema.get("type"))).as("type of %s", value).contains(typeOf(value));
         }
         if (schema.has("enum")) {
-            assertThat(listOf(schema.get("enum"))).contains(value.getAsString());
+            assertThat(listOf(schema.get("enum"))).contains(JsonTrees.text(value));
         }
         if (schema.has("required")) {
-            assertThat(value.getAsJsonObject().keySet()).containsAll(listOf(schema.get("required")));
+            assertThat(value.propertyStream().map(Map.Entry::getKey)).containsAll(listOf(schema.get("required")));
         }
         if (schema.has("properties")) {
-            value.getAsJsonObject()
-                    .asMap()
-                    .forEach((name, field) -> assertFits(child(schema, "properties", name), field));
+            value.forEachEntry((name, field) -> assertFits(child(schema, "properties", name), field));
         }
         if (schema.has("items")) {
-            value.getAsJsonArray().forEach(item -> assertFits(child(schema, "items"), item));
+            value.forEach(item -> assertFits(child(schema, "items"), item));
         }
     }
 
-    static List<String> listOf(JsonElement oneOrMany) {
-        return oneOrMany instanceof JsonArray many
-                ? many.asList().stream().map(JsonElement::getAsString).toList()
-                : List.of(oneOrMany.getAsString());
+    static List<String> listOf(JsonNode oneOrMany) {
+        return oneOrMany.isArray()
+                ? oneOrMany.valueStream().map(JsonTrees::text).toList()
+                : List.of(JsonTrees.text(oneOrMany));
     }
 
-    private static String typeOf(JsonElement value) {
-        if (!value.isJsonPrimitive()) {
-            return value.isJsonNull() ? "null" : value.isJsonArray() ? "array" : "object";
+    private static String typeOf(JsonNode value) {
+        if (!JsonTrees.isScalar(value)) {
+            return value.isNull() ? "null" : value.isArray() ? "array" : "object";
         }
-        return value.getAsJsonPrimitive().isString()
-                ? "string"
-                : value.getAsJsonPrimitive().isNumber() ? "integer" : "boolean";
+        return value.isTextual() ? "string" : value.isNumber() ? "integer" : "boolean";
     }
 }

@@ -21,7 +21,7 @@ final class RestBodyFormsTest extends RestApiRig {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             elements | text/plain                          | [{'a': [1.10]}, 'b', 3,[4], null] | {'a': [1.10]}+'b'+3+[4]+null
             elements | application/json                    | {'a':1}{'b':2}~7 true [8]~9       | {'a':1}+{'b':2}+7+true+8+9
-            elements | application/json                    | [1,{'a\\ud83d':2}]                | 1+{'a\\ud83d':2}
+            elements | application/json                    | [1,{'a':'\\ud83d'}]                | 1+{'a':'\\ud83d'}
             auto     | application/json; charset=utf-8     | [1,2]                             | 1+2
             auto     | application/x-ndjson                | [1]~~ ~{'b':2}~                   | [1]+{'b':2}
             auto     | application/vnd.kafka.json.v2+json  | {'records':[{'value':1},{'value':2}]} | 1+2
@@ -35,6 +35,11 @@ final class RestBodyFormsTest extends RestApiRig {
         ask(POST + (split.equals("none") ? "" : "?split=" + split), body.replace('~', '\n'), "Content-Type: " + type);
 
         assertThat(String.join("+", values())).isEqualTo(stored.replace('~', '\n'));
+    }
+
+    @Test
+    void aNameWithHalfOfASurrogatePairIsMalformed() {
+        assertRefused(ask(POST + "?split=elements", "[1,\n{'a\\ud83d':2}]"), 400, "malformed at line 2");
     }
 
     @Test

@@ -2,13 +2,13 @@ package io.lograft.broker.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ final class RestRequestsTest extends RestApiRig {
                 "12345678901234567890123",
                 "-0.50",
                 "'ü\\n😀'",
-                "{'a\\ud83d': '\\ud83d', '\\uDC00\\ud83d\\ud83d\\ude00': 1, '\\\\ud83d\\ude00': 2}",
+                "{'a': '\\ud83d', '\\ud83d\\ude00': ['\\uDC00\\ud83d\\ud83d\\ude00', '\\\\ud83d\\ude00']}",
                 "true",
                 "[]",
                 "''"
@@ -61,7 +62,7 @@ final class RestRequestsTest extends RestApiRig {
             '\\u00fc\\/'                          | 'ü/'
             '\\ud83d\\ude00'                      | '\\uD83D\\uDE00'
             '😀'                                 | '\\uD83D\\uDE00'
-            {'\\ud83d': '\\udc00'}               | {'\\uD83D':'\\uDC00'}
+            ['\\ud83d', '\\udc00']               | ['\\uD83D','\\uDC00']
             [1.10, 1e2, 1e-07, 0.1]              | [1.1,100.0,1.0E-7,0.1]
             12345678901234567890123              | 12345678901234567890123
             [12345678901234567890.10, 1e400]     | [12345678901234567890.10,1e400]
@@ -453,8 +454,11 @@ final class RestRequestsTest extends RestApiRig {
     void theOpenApiFileIsServedAndHasTheRoutesAndLimits() {
         assertThat(ask("GET /openapi.json", "").body())
                 .contains(RestApi.BODY_BYTES_MAX + " bytes", RestProduceRecords.ITEMS_MAX + " records");
-        assertThat(OpenApiFile.child(OpenApiFile.ROOT, "paths").entrySet().stream()
-                        .flatMap(path -> path.getValue().getAsJsonObject().keySet().stream()
+        assertThat(OpenApiFile.child(OpenApiFile.ROOT, "paths")
+                        .propertyStream()
+                        .flatMap(path -> path.getValue()
+                                .propertyStream()
+                                .map(Map.Entry::getKey)
                                 .map(method -> method.toUpperCase(Locale.ROOT) + " " + path.getKey())))
                 .containsExactlyElementsOf(Stream.of(RestApiRoute.values())
                         .map(route -> route.method() + " " + route.path())
@@ -464,23 +468,22 @@ final class RestRequestsTest extends RestApiRig {
     @ParameterizedTest
     @EnumSource
     void theOpenApiFileHasTheParametersOfEachRoute(RestApiRoute route) {
-        JsonObject operation = OpenApiFile.operation(route);
-        List<JsonElement> parameters = operation.has("parameters")
-                ? operation.getAsJsonArray("parameters").asList()
-                : List.of();
+        JsonNode operation = OpenApiFile.operation(route);
+        JsonNode parameters = operation.path("parameters");
 
-        assertThat(operation.get("operationId").getAsString()).isEqualTo(route.label());
-        assertThat(parameters.stream()
+        assertThat(JsonTrees.text(operation.get("operationId"))).isEqualTo(route.label());
+        assertThat(parameters
+                        .valueStream()
                         .map(OpenApiFile::child)
-                        .filter(parameter -> parameter.get("in").getAsString().equals("query"))
-                        .map(parameter -> parameter.get("name").getAsString()))
+                        .filter(parameter -> JsonTrees.text(parameter.get("in")).equals("query"))
+                        .map(parameter -> JsonTrees.text(parameter.get("name"))))
                 .containsExactlyInAnyOrderElementsOf(route.parameters());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"JSON", "BINARY"})
     void theExamplesOfTheOpenApiFileAreWritten(RestEmbeddedFormat format) {
-        JsonObject content = OpenApiFile.child(
+        JsonNode content = OpenApiFile.child(
                 OpenApiFile.operation(RestApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
 
         OpenApiFile.assertFits(OpenApiFile.child(content, "schema"), content.get("example"));

@@ -1,11 +1,9 @@
 package io.lograft.broker.schema;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import java.io.IOException;
@@ -40,8 +38,9 @@ record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup
         String path = "/subjects/" + encoded(subject) + "/versions?deleted=true";
         return fetch(
                         path,
-                        json -> json.getAsJsonArray().asList().stream()
-                                .map(JsonElement::getAsInt)
+                        json -> JsonTrees.array(json)
+                                .valueStream()
+                                .map(JsonTrees::intOf)
                                 .toList())
                 .orElse(List.of());
     }
@@ -51,45 +50,38 @@ record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup
     }
 
     private Optional<Found> find(String path) throws IOException {
-        return fetch(path, json -> found(json.getAsJsonObject()));
+        return fetch(path, json -> found(JsonTrees.object(json)));
     }
 
-    private <T> Optional<T> fetch(String path, Function<JsonElement, T> reading) throws IOException {
+    private <T> Optional<T> fetch(String path, Function<JsonNode, T> reading) throws IOException {
         String body = registry.fetch(path);
         try {
-            return Optional.ofNullable(body).map(JsonParser::parseString).map(reading);
-        } catch (JsonParseException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | NumberFormatException malformed) {
+            return Optional.ofNullable(body).map(JsonTrees::parse).map(reading);
+        } catch (IllegalArgumentException malformed) {
             throw new IOException(
                     "the response to " + path + " is not a schema; check that the URL is that of a schema registry",
                     malformed);
         }
     }
 
-    private static Found found(JsonObject json) {
+    private static Found found(ObjectNode json) {
         List<SchemaReference> references = new ArrayList<>();
-        for (JsonElement element :
-                has(json, "references") ? json.get("references").getAsJsonArray() : new JsonArray()) {
-            JsonObject reference = element.getAsJsonObject();
+        for (JsonNode element :
+                json.hasNonNull("references") ? JsonTrees.array(json.get("references")) : JsonTrees.newArray()) {
+            ObjectNode reference = JsonTrees.object(element);
             references.add(new SchemaReference(
                     text(reference, "name"), text(reference, "subject"), Integer.parseInt(text(reference, "version"))));
         }
         return Found.under(
-                has(json, "subject") ? text(json, "subject") : "",
-                SchemaDefinition.of(has(json, "schemaType") ? text(json, "schemaType") : "", text(json, "schema"))
+                json.hasNonNull("subject") ? text(json, "subject") : "",
+                SchemaDefinition.of(json.hasNonNull("schemaType") ? text(json, "schemaType") : "", text(json, "schema"))
                         .withReferences(references));
     }
 
-    private static boolean has(JsonObject json, String name) {
-        return json.has(name) && !json.get(name).isJsonNull();
-    }
-
-    private static String text(JsonObject json, String name) {
-        if (!has(json, name)) {
-            throw new JsonParseException(name + " is missing");
+    private static String text(ObjectNode json, String name) {
+        if (!json.hasNonNull(name)) {
+            throw new IllegalArgumentException(name + " is missing");
         }
-        return json.get(name).getAsString();
+        return JsonTrees.text(json.get(name));
     }
 }

@@ -2,15 +2,15 @@ package io.lograft.broker.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ final class SchemaRecordDecoderTest {
 
     private final Map<String, String> responses = new HashMap<>();
     private final List<String> requests = new ArrayList<>();
-    private JsonObject recorded;
+    private JsonNode recorded;
     private boolean isDown;
     private long nowNs;
     private final SchemaRecordDecoder decoder = new SchemaRecordDecoder(this::fetch, 1000, () -> nowNs);
@@ -44,10 +44,9 @@ final class SchemaRecordDecoderTest {
     @BeforeEach
     void readRecording() throws IOException {
         try (InputStream in = getClass().getResourceAsStream("/schema/serialized.json")) {
-            recorded = JsonParser.parseString(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                    .getAsJsonObject();
+            recorded = JsonTrees.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         }
-        recorded.getAsJsonObject("registry").asMap().forEach((path, body) -> responses.put(path, body.toString()));
+        recorded.get("registry").forEachEntry((path, body) -> responses.put(path, body.toString()));
     }
 
     @Test
@@ -70,11 +69,12 @@ final class SchemaRecordDecoderTest {
 
     @Test
     void decodesProtobufByText() {
-        JsonObject texts = recorded.getAsJsonObject("texts");
+        JsonNode texts = recorded.get("texts");
         Map.of("/schemas/ids/4", "order", "/subjects/shop%2Fmoney.proto/versions/1", "money")
                 .forEach((path, name) -> {
-                    JsonObject response = recorded.getAsJsonObject("registry").getAsJsonObject(path);
-                    response.add("schema", texts.get(name));
+                    ObjectNode response =
+                            JsonTrees.object(recorded.get("registry").get(path));
+                    response.set("schema", texts.get(name));
                     responses.put(path, response.toString());
                 });
         assertProtobufIsDecoded();
@@ -161,14 +161,14 @@ final class SchemaRecordDecoderTest {
     @Test
     void survivesDamagedRecords() {
         Random random = new Random(1);
-        for (String name : recorded.getAsJsonObject("records").keySet()) {
+        for (String name :
+                recorded.get("records").propertyStream().map(Map.Entry::getKey).toList()) {
             byte[] whole = HexFormat.of().parseHex(field(name, "value"));
             for (int round = 0; round < 200; round++) {
                 byte[] damaged = Arrays.copyOf(whole, whole.length - random.nextInt(2));
                 damaged[damaged.length - 1 - random.nextInt(Math.max(1, damaged.length - 5))] = (byte) random.nextInt();
                 if (decode(HexFormat.of().formatHex(damaged)) instanceof DecodedKeyOrValue.Decoded decoded) {
-                    assertThat(JsonParser.parseString(decoded.json()).isJsonObject())
-                            .isTrue();
+                    assertThat(JsonTrees.parse(decoded.json()).isObject()).isTrue();
                 }
             }
         }
@@ -231,7 +231,8 @@ final class SchemaRecordDecoderTest {
                 "{\"subject\":\":.eu:bills-value\",\"schema\":\"\\\"E\\\"\",\"references\":[{\"name\":\"E\",\"subject\":\"e\",\"version\":1}]}");
         responses.put(
                 "/subjects/%3A.eu%3Ae/versions/1",
-                new Gson().toJson(Map.of("schema", "{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[\"A\",\"B\"]}")));
+                JsonTrees.write(JsonTrees.newObject()
+                        .put("schema", "{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[\"A\",\"B\"]}")));
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("000000000902"));
 
         assertThat(json(decoder.decode("orders", KeyOrValue.VALUE, bytes, List.of())))
@@ -299,12 +300,14 @@ final class SchemaRecordDecoderTest {
     }
 
     private void register(int id, String type, String schema) {
-        responses.put("/schemas/ids/" + id, new Gson().toJson(Map.of("schemaType", type, "schema", schema)));
+        responses.put(
+                "/schemas/ids/" + id,
+                JsonTrees.write(JsonTrees.newObject().put("schemaType", type).put("schema", schema)));
     }
 
     private String field(String record, String name) {
-        JsonObject fields = recorded.getAsJsonObject("records").getAsJsonObject(record);
-        return fields.has(name) ? fields.get(name).getAsString() : null;
+        JsonNode fields = recorded.get("records").get(record);
+        return fields.has(name) ? JsonTrees.text(fields.get(name)) : null;
     }
 
     private DecodedKeyOrValue decodeRecorded(String name) {

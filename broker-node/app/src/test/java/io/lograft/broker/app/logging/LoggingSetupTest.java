@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
-import com.google.gson.JsonParser;
+import io.lograft.broker.text.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,10 +54,7 @@ class LoggingSetupTest {
         context.stop();
         List<String> lines = Files.readAllLines(logs.resolve("broker.log"));
         assertThat(lines).hasSize(1);
-        assertThat(JsonParser.parseString(lines.get(0))
-                        .getAsJsonObject()
-                        .get("formattedMessage")
-                        .getAsString())
+        assertThat(JsonTrees.text(JsonTrees.parse(lines.get(0)).get("formattedMessage")))
                 .isEqualTo("it works");
     }
 }

@@ -1,11 +1,9 @@
 package io.lograft.broker.remote.azure;
 
 import com.azure.core.http.HttpResponse;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.remote.cloud.CloudFailureText;
+import io.lograft.broker.text.JsonTrees;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +37,7 @@ final class AzureTokenClient implements AutoCloseable {
         } catch (IOException | IllegalArgumentException failed) {
             throw new AzureCredentialException(service + " does not answer: " + CloudFailureText.innermost(failed));
         }
-        JsonObject answer = objectIn(response.getBodyAsBinaryData().toString());
+        ObjectNode answer = objectIn(response.getBodyAsBinaryData().toString());
         if (response.getStatusCode() != OK) {
             String reason = text(answer, "error_description")
                     .or(() -> text(answer, "message"))
@@ -62,22 +60,20 @@ final class AzureTokenClient implements AutoCloseable {
     }
 
     /** Returns an empty object for any other text, such as a proxy's error page. */
-    private static JsonObject objectIn(String body) {
+    private static ObjectNode objectIn(String body) {
         try {
-            return JsonParser.parseString(body) instanceof JsonObject object ? object : new JsonObject();
-        } catch (JsonParseException quotesTheBody) {
-            return new JsonObject();
+            return JsonTrees.parseObject(body);
+        } catch (IllegalArgumentException quotesTheBody) {
+            return JsonTrees.newObject();
         }
     }
 
-    private static Optional<Long> seconds(JsonObject answer, String name) {
+    private static Optional<Long> seconds(ObjectNode answer, String name) {
         return text(answer, name).filter(value -> value.matches("\\d{1,11}")).map(Long::valueOf);
     }
 
-    private static Optional<String> text(JsonObject answer, String name) {
-        return Optional.ofNullable(answer.get(name))
-                .filter(JsonElement::isJsonPrimitive)
-                .map(JsonElement::getAsString);
+    private static Optional<String> text(ObjectNode answer, String name) {
+        return Optional.ofNullable(answer.get(name)).filter(JsonTrees::isScalar).map(JsonTrees::text);
     }
 
     @Override

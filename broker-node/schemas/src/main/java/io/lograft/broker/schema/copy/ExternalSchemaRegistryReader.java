@@ -1,10 +1,8 @@
 package io.lograft.broker.schema.copy;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
@@ -12,6 +10,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.rest.SchemaRegistryJsonCodec;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaTransfer;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
@@ -97,7 +96,7 @@ public final class ExternalSchemaRegistryReader {
                 }
             }
             return new Snapshot(new SchemaTransfer(referencesFirst(versions), configs), notes);
-        } catch (SchemaRegistryException | IllegalStateException | UnsupportedOperationException malformed) {
+        } catch (SchemaRegistryException | IllegalStateException | IllegalArgumentException malformed) {
             throw notARegistry(malformed);
         }
     }
@@ -140,8 +139,8 @@ public final class ExternalSchemaRegistryReader {
         long chars = 0;
         do {
             countBefore = found.size();
-            for (JsonElement element : array(path + "&offset=" + offset)) {
-                SchemaVersion version = SchemaRegistryJsonCodec.version(element.getAsJsonObject());
+            for (JsonNode element : array(path + "&offset=" + offset)) {
+                SchemaVersion version = SchemaRegistryJsonCodec.version(JsonTrees.object(element));
                 found.put(nameOf(version), version);
                 chars += version.definition().text().length();
                 offset++;
@@ -158,11 +157,10 @@ public final class ExternalSchemaRegistryReader {
         List<String> numbers = texts(path + "?deleted=true");
         List<String> live = texts(path);
         for (String number : numbers) {
-            Optional<JsonElement> json = find(path + "/" + encoded(number) + "?deleted=true");
+            Optional<JsonNode> json = find(path + "/" + encoded(number) + "?deleted=true");
             if (json.isPresent()) {
-                json.get().getAsJsonObject().addProperty("subject", subject);
-                SchemaVersion version =
-                        SchemaRegistryJsonCodec.version(json.get().getAsJsonObject());
+                JsonTrees.object(json.get()).put("subject", subject);
+                SchemaVersion version = SchemaRegistryJsonCodec.version(JsonTrees.object(json.get()));
                 versions.put(nameOf(version), marked(version, live.contains(number)));
             }
         }
@@ -171,9 +169,9 @@ public final class ExternalSchemaRegistryReader {
     private Map<String, String> configOf(String owner, List<String> notes) throws IOException {
         // The global context is not copied, so each context gets what it inherits from there.
         String query = SubjectName.parse(owner).isContext() ? "?defaultToGlobal=true" : "";
-        JsonObject json = find((owner.isEmpty() ? "/config" : "/config/" + encoded(owner)) + query)
-                .map(JsonElement::getAsJsonObject)
-                .orElseGet(JsonObject::new);
+        ObjectNode json = find((owner.isEmpty() ? "/config" : "/config/" + encoded(owner)) + query)
+                .map(JsonTrees::object)
+                .orElseGet(JsonTrees::newObject);
         SchemaRegistryJsonCodec.unsupportedSettings(json)
                 .forEach(key -> notes.add(
                         "the setting " + key + " of " + SubjectName.parse(owner).title() + " is not supported"));
@@ -219,32 +217,32 @@ public final class ExternalSchemaRegistryReader {
         return texts(path, array(path));
     }
 
-    private static List<String> texts(String path, JsonElement response) throws IOException {
+    private static List<String> texts(String path, JsonNode response) throws IOException {
         List<String> texts = new ArrayList<>();
-        for (JsonElement element : array(path, response)) {
-            if (!element.isJsonPrimitive()) {
+        for (JsonNode element : array(path, response)) {
+            if (!JsonTrees.isScalar(element)) {
                 throw notARegistry(new IllegalStateException(path + " is no list of names"));
             }
-            texts.add(element.getAsString());
+            texts.add(JsonTrees.text(element));
         }
         return texts;
     }
 
-    private JsonArray array(String path) throws IOException {
-        return array(path, find(path).orElseGet(JsonArray::new));
+    private ArrayNode array(String path) throws IOException {
+        return array(path, find(path).orElseGet(JsonTrees::newArray));
     }
 
-    private static JsonArray array(String path, JsonElement response) throws IOException {
-        if (response instanceof JsonArray array) {
+    private static ArrayNode array(String path, JsonNode response) throws IOException {
+        if (response instanceof ArrayNode array) {
             return array;
         }
         throw notARegistry(new IllegalStateException(path + " is no list"));
     }
 
-    private Optional<JsonElement> find(String path) throws IOException {
+    private Optional<JsonNode> find(String path) throws IOException {
         try {
-            return Optional.ofNullable(source.fetch(path)).map(JsonParser::parseString);
-        } catch (JsonParseException malformed) {
+            return Optional.ofNullable(source.fetch(path)).map(JsonTrees::parse);
+        } catch (IllegalArgumentException malformed) {
             throw notARegistry(new IllegalStateException(path + " is not JSON", malformed));
         }
     }

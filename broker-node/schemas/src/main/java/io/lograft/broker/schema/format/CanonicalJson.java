@@ -1,65 +1,66 @@
 package io.lograft.broker.schema.format;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import java.io.IOException;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonText;
+import io.lograft.broker.text.JsonTrees;
 import java.util.regex.Pattern;
 
 /** Strictly parses the JSON of schemas and records, and prints JSON in a canonical form for comparing schemas. */
 public final class CanonicalJson {
-    private static final Pattern LOCATION = Pattern.compile("at line \\d+ column \\d+");
-    private static final int NESTING_MAX = 1000;
+    private static final JsonFactory FACTORY = JsonText.factory(1_000);
+
+    /** An escaped backslash, which begins no further escape, or the escape of a surrogate. */
+    private static final Pattern SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
 
     private CanonicalJson() {}
 
-    public static JsonElement parseSchema(String text) throws InvalidSchemaException {
+    public static JsonNode parseSchema(String text) throws InvalidSchemaException {
         try {
-            JsonReader in = StrictJsonReaders.of(text, NESTING_MAX);
-            JsonElement parsed = JsonParser.parseReader(in);
-            if (in.peek() != JsonToken.END_DOCUMENT) {
-                throw new InvalidSchemaException("it has text after its JSON");
-            }
-            return parsed;
-        } catch (JsonParseException | IOException malformed) {
-            Matcher location = LOCATION.matcher(String.valueOf(malformed.getMessage()));
-            throw new InvalidSchemaException("it is not valid JSON" + (location.find() ? " " + location.group() : ""));
+            return JsonTrees.parse(FACTORY, unescapeSurrogates(text));
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidSchemaException("it is not valid JSON at " + malformed.getMessage());
         }
     }
 
-    public static JsonElement parseRecord(String text) throws PayloadDecodeException {
+    /**
+     * Returns JSON with the same meaning, in which surrogates are not escaped. Stored schemas and records may have the
+     * escape for half of a pair in a name, which Jackson refuses.
+     */
+    public static String unescapeSurrogates(String json) {
+        return SURROGATE
+                .matcher(json)
+                .replaceAll(escape ->
+                        escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
+    }
+
+    public static JsonNode parseRecord(String text) throws PayloadDecodeException {
         try {
-            return parseSchema(text);
-        } catch (InvalidSchemaException malformed) {
-            throw new PayloadDecodeException(malformed.getMessage());
+            return JsonTrees.parse(FACTORY, text);
+        } catch (IllegalArgumentException malformed) {
+            throw new PayloadDecodeException("it is not valid JSON at " + malformed.getMessage());
         }
     }
 
     /** Prints JSON with sorted keys and normalized numbers, so that 1.0 becomes 1. */
-    public static String canonical(JsonElement value) {
-        return normalized(value).toString();
+    public static String canonical(JsonNode value) {
+        return JsonTrees.write(normalized(value));
     }
 
-    private static JsonElement normalized(JsonElement value) {
-        if (value instanceof JsonObject object) {
-            JsonObject sorted = new JsonObject();
-            new TreeMap<>(object.asMap()).forEach((name, member) -> sorted.add(name, normalized(member)));
+    private static JsonNode normalized(JsonNode value) {
+        if (value instanceof ObjectNode object) {
+            ObjectNode sorted = JsonTrees.newObject();
+            JsonTrees.sortedMembers(object).forEach((name, member) -> sorted.set(name, normalized(member)));
             return sorted;
         }
-        if (value instanceof JsonArray array) {
-            JsonArray elements = new JsonArray();
+        if (value instanceof ArrayNode array) {
+            ArrayNode elements = JsonTrees.newArray();
             array.forEach(element -> elements.add(normalized(element)));
             return elements;
         }
-        return value instanceof JsonPrimitive scalar && scalar.isNumber()
-                ? new JsonPrimitive(scalar.getAsBigDecimal().stripTrailingZeros())
-                : value;
+        return value.isNumber() ? DecimalNode.valueOf(value.decimalValue().stripTrailingZeros()) : value;
     }
 }

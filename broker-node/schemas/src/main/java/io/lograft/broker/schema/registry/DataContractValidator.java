@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.registry;
 
-import com.google.gson.JsonElement;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaDefinition;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,10 @@ import java.util.function.Function;
 final class DataContractValidator {
     /** Throws unless the value at a path has this form. */
     private interface Form {
-        void check(String path, JsonElement value);
+        void check(String path, JsonNode value);
     }
 
-    private static final Form TEXT = (path, value) -> require(value.isJsonPrimitive(), path + " must be a string");
+    private static final Form TEXT = (path, value) -> require(JsonTrees.isScalar(value), path + " must be a string");
     private static final Form ENABLE_AT = oneOf("ALL", "CLIENT", "GATEWAY", "SERVER", "NONE");
     private static final Form RULES = listOf(fields(Map.ofEntries(
             Map.entry("name", TEXT),
@@ -43,14 +44,14 @@ final class DataContractValidator {
 
     private static Form oneOf(String... words) {
         return (path, value) -> require(
-                value.isJsonPrimitive() && List.of(words).contains(value.getAsString()),
+                JsonTrees.isScalar(value) && List.of(words).contains(value.asText()),
                 path + " must be one of " + String.join(", ", words));
     }
 
     private static Form listOf(Form element) {
         return (path, value) -> {
-            require(value.isJsonArray(), path + " must be an array");
-            value.getAsJsonArray().forEach(one -> element.check(path + "[]", one));
+            require(value.isArray(), path + " must be an array");
+            value.forEach(one -> element.check(path + "[]", one));
         };
     }
 
@@ -67,10 +68,8 @@ final class DataContractValidator {
 
     private static Form object(Function<String, Form> members) {
         return (path, value) -> {
-            require(value.isJsonObject(), path + " must be an object");
-            value.getAsJsonObject()
-                    .asMap()
-                    .forEach((name, member) -> members.apply(name).check(path + "." + name, member));
+            require(value.isObject(), path + " must be an object");
+            value.forEachEntry((name, member) -> members.apply(name).check(path + "." + name, member));
         };
     }
 

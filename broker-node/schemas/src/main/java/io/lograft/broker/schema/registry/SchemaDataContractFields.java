@@ -1,18 +1,15 @@
 package io.lograft.broker.schema.registry;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Reads, normalizes and compares a schema's {@code metadata} and {@code ruleSet}, the JSON objects of Confluent's data
@@ -35,10 +32,11 @@ public final class SchemaDataContractFields {
 
     /** The value of one of the metadata's {@code properties}. */
     public static Optional<String> property(SchemaDefinition definition, String key) {
-        return parse("metadata", definition.metadata()).get("properties") instanceof JsonObject properties
-                        && properties.get(key) instanceof JsonPrimitive value
-                ? Optional.of(value.getAsString())
-                : Optional.empty();
+        return Optional.of(parse("metadata", definition.metadata())
+                        .path("properties")
+                        .path(key))
+                .filter(JsonTrees::isScalar)
+                .map(JsonNode::asText);
     }
 
     /** Corrects the property {@link #VERSION}, if the metadata have it. */
@@ -46,13 +44,13 @@ public final class SchemaDataContractFields {
         if (property(definition, VERSION).isEmpty()) {
             return definition;
         }
-        JsonObject metadata = parse("metadata", definition.metadata());
-        metadata.getAsJsonObject("properties").addProperty(VERSION, Integer.toString(version));
+        ObjectNode metadata = parse("metadata", definition.metadata());
+        JsonTrees.object(metadata.get("properties")).put(VERSION, Integer.toString(version));
         return new SchemaDefinition(
                 definition.type(),
                 definition.text(),
                 definition.references(),
-                metadata.toString(),
+                JsonTrees.write(metadata),
                 definition.ruleSet());
     }
 
@@ -67,18 +65,17 @@ public final class SchemaDataContractFields {
     }
 
     /** Scalars are strings, lists of scalars are sets, and what is empty or has its default is left out. */
-    private static Object canonical(String key, JsonElement value) {
-        if (value instanceof JsonArray array) {
-            List<Object> elements = array.asList().stream()
-                    .map(element -> canonical("", element))
-                    .toList();
+    private static Object canonical(String key, JsonNode value) {
+        if (value instanceof ArrayNode array) {
+            List<Object> elements =
+                    array.valueStream().map(element -> canonical("", element)).toList();
             return elements.stream().allMatch(String.class::isInstance) ? Set.copyOf(elements) : elements;
         }
-        if (!(value instanceof JsonObject object)) {
-            return value.isJsonNull() ? "" : value.getAsString();
+        if (!(value instanceof ObjectNode object)) {
+            return value.isNull() ? "" : value.asText();
         }
         Map<String, Object> members = new HashMap<>();
-        object.asMap().forEach((name, member) -> members.put(name, canonical(name, member)));
+        object.forEachEntry((name, member) -> members.put(name, canonical(name, member)));
         members.values().removeAll(List.of(Set.of(), Map.of()));
         members.remove(VERSION);
         if (!MAPS.contains(key)) {
@@ -102,31 +99,29 @@ public final class SchemaDataContractFields {
         if (json.length() > CHARS_MAX) {
             throw SchemaRegistryErrorCode.TOO_LARGE.because(field + " may have " + CHARS_MAX + " characters");
         }
-        return json.isEmpty() ? "" : sorted(parse(field, json)).toString();
+        return json.isEmpty() ? "" : JsonTrees.write(sorted(parse(field, json)));
     }
 
-    private static JsonElement sorted(JsonElement value) {
-        if (value instanceof JsonArray array) {
-            JsonArray elements = new JsonArray();
+    private static JsonNode sorted(JsonNode value) {
+        if (value instanceof ArrayNode array) {
+            ArrayNode elements = JsonTrees.newArray();
             array.forEach(element -> elements.add(sorted(element)));
             return elements;
         }
-        if (value instanceof JsonObject object) {
-            JsonObject members = new JsonObject();
-            new TreeMap<>(object.asMap()).forEach((name, member) -> members.add(name, sorted(member)));
-            members.asMap().values().removeIf(JsonElement::isJsonNull);
-            return members;
+        if (value instanceof ObjectNode object) {
+            ObjectNode members = JsonTrees.newObject();
+            JsonTrees.sortedMembers(object).forEach((name, member) -> members.set(name, sorted(member)));
+            return members.removeNulls();
         }
         return value;
     }
 
-    static JsonObject parse(String field, String json) {
+    static ObjectNode parse(String field, String json) {
         try {
-            return json.isEmpty()
-                    ? new JsonObject()
-                    : JsonParser.parseString(json).getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException malformed) {
-            throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(field + " is not a JSON object");
+            return json.isEmpty() ? JsonTrees.newObject() : JsonTrees.parseObject(json);
+        } catch (IllegalArgumentException malformed) {
+            throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(
+                    field + " is not a JSON object: " + malformed.getMessage());
         }
     }
 }

@@ -1,14 +1,13 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
@@ -39,16 +38,17 @@ public final class SchemaRegistryJsonCodec {
 
     private SchemaRegistryJsonCodec() {}
 
-    static JsonObject parse(String body) {
+    static ObjectNode parse(String body) {
         try {
-            return JsonParser.parseString(body).getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException malformed) {
-            throw SchemaRegistryErrorCode.BAD_REQUEST.because("the request's body is not a JSON object in UTF-8");
+            return JsonTrees.parseObject(body);
+        } catch (IllegalArgumentException malformed) {
+            throw SchemaRegistryErrorCode.BAD_REQUEST.because(
+                    "the request's body is not a JSON object in UTF-8: " + malformed.getMessage());
         }
     }
 
     /** Throws {@link SchemaRegistryException} for a field of another type. */
-    public static SchemaVersion version(JsonObject json) {
+    public static SchemaVersion version(ObjectNode json) {
         return new SchemaVersion(
                 text(json, "subject"),
                 number(json, "version"),
@@ -58,11 +58,11 @@ public final class SchemaRegistryJsonCodec {
                 text(json, "deleted").equals("true"));
     }
 
-    static SchemaDefinition definition(JsonObject json) {
+    static SchemaDefinition definition(ObjectNode json) {
         List<SchemaReference> references = new ArrayList<>();
-        for (JsonElement element :
-                field(json, "references", JsonArray.class, "an array").orElseGet(JsonArray::new)) {
-            if (!(element instanceof JsonObject reference)) {
+        for (JsonNode element :
+                field(json, "references", ArrayNode.class, "an array").orElseGet(JsonTrees::newArray)) {
+            if (!(element instanceof ObjectNode reference)) {
                 throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(
                         "a reference is an object with name, subject and version");
             }
@@ -78,7 +78,7 @@ public final class SchemaRegistryJsonCodec {
     }
 
     /** The settings in the body of a request or a response about a config. */
-    public static Map<String, String> settings(JsonObject json) {
+    public static Map<String, String> settings(ObjectNode json) {
         Map<String, String> settings = new HashMap<>();
         SubjectSettings.CONFIG_KEYS.forEach(key -> settings.put(key, text(json, key)));
         settings.replace(SubjectSettings.COMPATIBILITY, "", text(json, SHOWN_LEVEL));
@@ -87,7 +87,7 @@ public final class SchemaRegistryJsonCodec {
     }
 
     /** The keys of the settings in such a body that this registry lacks. */
-    public static List<String> unsupportedSettings(JsonObject json) {
+    public static List<String> unsupportedSettings(ObjectNode json) {
         List<String> keys = new ArrayList<>(given(json, UNSUPPORTED));
         if (text(json, "validateNewSchemas").equals("false")) {
             keys.add("validateNewSchemas");
@@ -95,7 +95,7 @@ public final class SchemaRegistryJsonCodec {
         return keys;
     }
 
-    static void refuseTagChanges(JsonObject json) {
+    static void refuseTagChanges(ObjectNode json) {
         List<String> fields = given(json, List.of("schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags"));
         if (!fields.isEmpty()) {
             throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(
@@ -103,23 +103,22 @@ public final class SchemaRegistryJsonCodec {
         }
     }
 
-    private static List<String> given(JsonObject json, List<String> keys) {
+    private static List<String> given(ObjectNode json, List<String> keys) {
         return keys.stream()
-                .filter(key -> json.has(key)
-                        && !Set.of("null", "false", "{}", "[]")
-                                .contains(json.get(key).toString()))
+                .filter(key ->
+                        json.has(key) && !Set.of("null", "false", "{}", "[]").contains(JsonTrees.write(json.get(key))))
                 .toList();
     }
 
     /** Returns a string field, or an empty string if it is missing. */
-    static String text(JsonObject json, String name) {
-        return field(json, name, JsonPrimitive.class, "a string")
-                .map(JsonPrimitive::getAsString)
+    static String text(ObjectNode json, String name) {
+        return field(json, name, ValueNode.class, "a string")
+                .map(JsonNode::asText)
                 .orElse("");
     }
 
     /** Returns an integer field, or 0 if it is missing. */
-    static int number(JsonObject json, String name) {
+    static int number(ObjectNode json, String name) {
         String text = text(json, name);
         try {
             return text.isEmpty() ? 0 : Integer.parseInt(text);
@@ -129,15 +128,15 @@ public final class SchemaRegistryJsonCodec {
         }
     }
 
-    private static String objectText(JsonObject json, String name) {
-        return field(json, name, JsonObject.class, "an object")
-                .map(JsonObject::toString)
+    private static String objectText(ObjectNode json, String name) {
+        return field(json, name, ObjectNode.class, "an object")
+                .map(JsonTrees::write)
                 .orElse("");
     }
 
-    private static <T> Optional<T> field(JsonObject json, String name, Class<T> type, String typeName) {
-        JsonElement value = json.get(name);
-        if (value == null || value.isJsonNull()) {
+    private static <T> Optional<T> field(ObjectNode json, String name, Class<T> type, String typeName) {
+        JsonNode value = json.get(name);
+        if (value == null || value.isNull()) {
             return Optional.empty();
         }
         if (!type.isInstance(value)) {
@@ -146,42 +145,42 @@ public final class SchemaRegistryJsonCodec {
         return Optional.of(type.cast(value));
     }
 
-    public static JsonObject json(SchemaVersion version) {
+    public static ObjectNode json(SchemaVersion version) {
         SchemaDefinition definition = version.definition();
-        JsonObject json = version.version() == 0 ? new JsonObject() : nameOf(version);
-        json.addProperty("id", version.id());
-        json.addProperty("guid", version.guid());
-        json.addProperty("schemaType", definition.type());
+        ObjectNode json = version.version() == 0 ? JsonTrees.newObject() : nameOf(version);
+        json.put("id", version.id());
+        json.put("guid", version.guid());
+        json.put("schemaType", definition.type());
         if (!definition.references().isEmpty()) {
-            JsonArray references = new JsonArray();
+            ArrayNode references = JsonTrees.newArray();
             definition.references().forEach(reference -> references.add(json(reference)));
-            json.add("references", references);
+            json.set("references", references);
         }
         if (!definition.metadata().isEmpty()) {
-            json.add("metadata", JsonParser.parseString(definition.metadata()));
+            json.set("metadata", JsonTrees.parse(definition.metadata()));
         }
         if (!definition.ruleSet().isEmpty()) {
-            json.add("ruleSet", JsonParser.parseString(definition.ruleSet()));
+            json.set("ruleSet", JsonTrees.parse(definition.ruleSet()));
         }
-        json.addProperty("schema", definition.text());
+        json.put("schema", definition.text());
         if (version.isDeleted()) {
-            json.addProperty("deleted", true);
+            json.put("deleted", true);
         }
         return json;
     }
 
-    static JsonObject nameOf(SchemaVersion version) {
-        JsonObject json = new JsonObject();
-        json.addProperty("subject", version.subject());
-        json.addProperty("version", version.version());
+    static ObjectNode nameOf(SchemaVersion version) {
+        ObjectNode json = JsonTrees.newObject();
+        json.put("subject", version.subject());
+        json.put("version", version.version());
         return json;
     }
 
-    private static JsonObject json(SchemaReference reference) {
-        JsonObject json = new JsonObject();
-        json.addProperty("name", reference.name());
-        json.addProperty("subject", reference.subject());
-        json.addProperty("version", reference.version());
+    private static ObjectNode json(SchemaReference reference) {
+        ObjectNode json = JsonTrees.newObject();
+        json.put("name", reference.name());
+        json.put("subject", reference.subject());
+        json.put("version", reference.version());
         return json;
     }
 }

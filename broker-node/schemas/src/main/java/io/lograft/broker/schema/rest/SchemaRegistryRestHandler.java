@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.HttpApi;
@@ -13,6 +14,7 @@ import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.List;
@@ -56,7 +58,7 @@ public final class SchemaRegistryRestHandler implements HttpApi {
     public void addTo(HttpRouter router) {
         SchemaRegistryRouteTable routes = (method, path, handler) ->
                 router.add(this, method, "/" + path, method + " /" + path, call -> serve(call, handler));
-        routes.add("GET", "", call -> new JsonObject());
+        routes.add("GET", "", call -> JsonTrees.newObject());
         new SubjectRoutes(reads, changes).addTo(routes);
         new SchemaRoutes(reads).addTo(routes);
         new SubjectConfigRoutes(reads, changes).addTo(routes);
@@ -118,14 +120,15 @@ public final class SchemaRegistryRestHandler implements HttpApi {
     }
 
     private static WebResponse error(int code, String message) {
-        JsonObject body = new JsonObject();
-        body.addProperty("error_code", code);
-        body.addProperty("message", message);
+        ObjectNode body = JsonTrees.newObject();
+        body.put("error_code", code);
+        body.put("message", message);
         return response(code < 1_000 ? code : code / 100, body);
     }
 
     /** The body is JSON, or the bare text of a schema. */
     private static WebResponse response(int status, Object body) {
-        return WebResponse.of(status, CONTENT_TYPE, body.toString());
+        return WebResponse.of(
+                status, CONTENT_TYPE, body instanceof JsonNode json ? JsonTrees.write(json) : body.toString());
     }
 }

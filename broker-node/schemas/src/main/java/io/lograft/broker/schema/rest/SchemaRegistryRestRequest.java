@@ -1,8 +1,8 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.http.HttpCall;
 import io.lograft.broker.http.QueryParameters;
@@ -11,6 +11,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.Optional;
@@ -134,19 +135,19 @@ record SchemaRegistryRestRequest(
     }
 
     /** The part of a list that the parameters {@code offset} and {@code limit} choose. */
-    <T> JsonArray page(Stream<T> all, Function<T, JsonElement> json) {
+    <T> ArrayNode page(Stream<T> all, Function<T, JsonNode> json) {
         return page(all, Integer.MAX_VALUE, json);
     }
 
-    <T> JsonArray page(Stream<T> all, int countMax, Function<T, JsonElement> json) {
-        JsonArray page = new JsonArray();
+    <T> ArrayNode page(Stream<T> all, int countMax, Function<T, JsonNode> json) {
+        ArrayNode page = JsonTrees.newArray();
         all.skip(positive(text("offset")).orElse(0))
                 .limit(Math.min(countMax, positive(text("limit")).orElse(countMax)))
                 .forEach(item -> page.add(json.apply(item)));
         return page;
     }
 
-    JsonObject json() {
+    ObjectNode json() {
         return SchemaRegistryJsonCodec.parse(body);
     }
 }

@@ -1,10 +1,11 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,7 +22,7 @@ record SchemaRoutes(SchemaRegistryReadService reads) {
                 "contexts",
                 call -> call.page(
                         reads.contexts().stream().filter(name -> name.startsWith(call.text("contextPrefix"))),
-                        JsonPrimitive::new));
+                        TextNode::new));
         routes.add("GET", "schemas", this::schemas);
         routes.add("GET", "schemas/types", SchemaRoutes::types);
         routes.add("GET", "schemas/ids/{id}", call -> SchemaRegistryJsonCodec.json(byId(call)));
@@ -36,7 +37,7 @@ record SchemaRoutes(SchemaRegistryReadService reads) {
         routes.add("GET", "schemas/guids/{guid}/ids", this::idsOfGuid);
     }
 
-    private JsonArray schemas(SchemaRegistryRestRequest call) {
+    private ArrayNode schemas(SchemaRegistryRestRequest call) {
         Predicate<String> isWanted = call.subjectFilter();
         List<SchemaVersion> versions = call.is("latestOnly")
                 ? reads.latestOfEach(call.caller(), call.versionFilter())
@@ -47,32 +48,32 @@ record SchemaRoutes(SchemaRegistryReadService reads) {
                 SchemaRegistryJsonCodec::json);
     }
 
-    private static JsonArray types(SchemaRegistryRestRequest call) {
-        return call.page(Stream.of(SchemaFormat.values()), format -> new JsonPrimitive(format.name()));
+    private static ArrayNode types(SchemaRegistryRestRequest call) {
+        return call.page(Stream.of(SchemaFormat.values()), format -> new TextNode(format.name()));
     }
 
     private SchemaVersion byId(SchemaRegistryRestRequest call) {
         return reads.inForm(reads.byId(call.caller(), call.id(), call.hint()), call.text("format"));
     }
 
-    private JsonArray subjectsOfId(SchemaRegistryRestRequest call) {
-        return call.page(usesOfId(call).map(SchemaVersion::subject).distinct(), JsonPrimitive::new);
+    private ArrayNode subjectsOfId(SchemaRegistryRestRequest call) {
+        return call.page(usesOfId(call).map(SchemaVersion::subject).distinct(), TextNode::new);
     }
 
     private Stream<SchemaVersion> usesOfId(SchemaRegistryRestRequest call) {
         return reads.usesOfId(call.caller(), call.id(), call.hint(), call.versionFilter()).stream();
     }
 
-    private JsonObject byGuid(SchemaRegistryRestRequest call) {
+    private ObjectNode byGuid(SchemaRegistryRestRequest call) {
         SchemaVersion found = reads.byGuid(call.caller(), call.arguments().getFirst());
         return SchemaRegistryJsonCodec.json(reads.inForm(found, call.text("format")));
     }
 
-    private JsonArray idsOfGuid(SchemaRegistryRestRequest call) {
+    private ArrayNode idsOfGuid(SchemaRegistryRestRequest call) {
         return call.page(reads.idsOfGuid(call.caller(), call.arguments().getFirst()).stream(), id -> {
-            JsonObject json = new JsonObject();
-            json.addProperty("context", id.context());
-            json.addProperty("id", id.number());
+            ObjectNode json = JsonTrees.newObject();
+            json.put("context", id.context());
+            json.put("id", id.number());
             return json;
         });
     }

@@ -1,12 +1,13 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectSettings;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.text.JsonTrees;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
         }
     }
 
-    private JsonObject config(SchemaRegistryRestRequest call) {
+    private ObjectNode config(SchemaRegistryRestRequest call) {
         SchemaRegistryReadService.Settings settings = reads.settings(call.caller(), call.subject());
         if (!seesDefaults(call) && SubjectSettings.CONFIG_KEYS.stream().noneMatch(settings.own()::containsKey)) {
             throw noLevel(call);
@@ -36,8 +37,8 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
         return configJson(settings.effective(), SchemaRegistryJsonCodec.SHOWN_LEVEL);
     }
 
-    private JsonObject setConfig(SchemaRegistryRestRequest call) {
-        JsonObject body = call.json();
+    private ObjectNode setConfig(SchemaRegistryRestRequest call) {
+        ObjectNode body = call.json();
         List<String> unsupported = SchemaRegistryJsonCodec.unsupportedSettings(body);
         if (!unsupported.isEmpty()) {
             throw SchemaRegistryErrorCode.INVALID_LEVEL.because(
@@ -54,28 +55,28 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
         return configJson(given, SubjectSettings.COMPATIBILITY);
     }
 
-    private JsonObject deleteConfig(SchemaRegistryRestRequest call) {
-        JsonObject shown = config(call);
+    private ObjectNode deleteConfig(SchemaRegistryRestRequest call) {
+        ObjectNode shown = config(call);
         Map<String, String> removals = new HashMap<>();
         SubjectSettings.CONFIG_KEYS.forEach(key -> removals.put(key, ""));
         var unused = changes.configure(call.caller(), new SubjectConfigChange(call.subject(), removals, false));
         return shown;
     }
 
-    private static JsonObject configJson(Map<String, String> settings, String levelName) {
-        JsonObject json = new JsonObject();
+    private static ObjectNode configJson(Map<String, String> settings, String levelName) {
+        ObjectNode json = JsonTrees.newObject();
         SubjectSettings.CONFIG_KEYS.stream().filter(settings::containsKey).forEach(key -> {
             String value = settings.get(key);
             switch (key) {
-                case SubjectSettings.COMPATIBILITY -> json.addProperty(levelName, value);
-                case SubjectSettings.NORMALIZE -> json.addProperty(key, Boolean.parseBoolean(value));
-                default -> json.addProperty(key, value);
+                case SubjectSettings.COMPATIBILITY -> json.put(levelName, value);
+                case SubjectSettings.NORMALIZE -> json.put(key, Boolean.parseBoolean(value));
+                default -> json.put(key, value);
             }
         });
         return json;
     }
 
-    private JsonObject mode(SchemaRegistryRestRequest call) {
+    private ObjectNode mode(SchemaRegistryRestRequest call) {
         SchemaRegistryReadService.Settings settings = reads.settings(call.caller(), call.subject());
         if (!seesDefaults(call) && !settings.own().containsKey(SubjectSettings.MODE)) {
             throw SchemaRegistryErrorCode.NO_MODE.because(call.subject().title() + " has no mode of its own");
@@ -83,7 +84,7 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
         return modeJson(settings.effective().get(SubjectSettings.MODE));
     }
 
-    private JsonObject setMode(SchemaRegistryRestRequest call) {
+    private ObjectNode setMode(SchemaRegistryRestRequest call) {
         String mode = SchemaRegistryJsonCodec.text(call.json(), SubjectSettings.MODE);
         if (mode.isEmpty()) {
             throw SchemaRegistryErrorCode.INVALID_MODE.because("the request has no mode");
@@ -92,8 +93,8 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
         return modeJson(mode.toUpperCase(Locale.ROOT));
     }
 
-    private JsonObject deleteMode(SchemaRegistryRestRequest call) {
-        JsonObject shown = mode(call);
+    private ObjectNode deleteMode(SchemaRegistryRestRequest call) {
+        ObjectNode shown = mode(call);
         changeMode(call, "");
         return shown;
     }
@@ -104,9 +105,9 @@ record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteS
                 new SubjectConfigChange(call.subject(), Map.of(SubjectSettings.MODE, mode), call.is("force")));
     }
 
-    private static JsonObject modeJson(String mode) {
-        JsonObject json = new JsonObject();
-        json.addProperty(SubjectSettings.MODE, mode);
+    private static ObjectNode modeJson(String mode) {
+        ObjectNode json = JsonTrees.newObject();
+        json.put(SubjectSettings.MODE, mode);
         return json;
     }
 

@@ -1,8 +1,9 @@
 package io.lograft.broker.schema.rest;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.registry.SchemaDataContractFields;
 import io.lograft.broker.schema.registry.SchemaDeletionRequest;
@@ -13,6 +14,7 @@ import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
 import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +46,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
         routes.add("POST", "compatibility/subjects/{subject}/versions/{version}", call -> check(call, call.version()));
     }
 
-    private JsonArray subjects(SchemaRegistryRestRequest call) {
+    private ArrayNode subjects(SchemaRegistryRestRequest call) {
         Set<String> live = call.versionFilter() == VersionFilter.ONLY_DELETED
                 ? subjectsOf(call, VersionFilter.LIVE).collect(Collectors.toSet())
                 : Set.of();
@@ -52,17 +54,17 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
                 subjectsOf(call, call.versionFilter())
                         .filter(call.subjectFilter())
                         .filter(name -> !live.contains(name)),
-                JsonPrimitive::new);
+                TextNode::new);
     }
 
     private Stream<String> subjectsOf(SchemaRegistryRestRequest call, VersionFilter versionFilter) {
         return reads.latestOfEach(call.caller(), versionFilter).stream().map(SchemaVersion::subject);
     }
 
-    private JsonArray versions(SchemaRegistryRestRequest call) {
+    private ArrayNode versions(SchemaRegistryRestRequest call) {
         return call.page(
                 reads.versions(call.caller(), call.subject(), call.versionFilter()).stream(),
-                version -> new JsonPrimitive(version.version()));
+                version -> new IntNode(version.version()));
     }
 
     private SchemaVersion version(SchemaRegistryRestRequest call) {
@@ -71,13 +73,13 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
         return reads.inForm(reads.version(call.caller(), name, versionFilter), call.text("format"));
     }
 
-    private JsonArray referrers(SchemaRegistryRestRequest call) {
-        return call.page(reads.referrers(call.caller(), call.version()).stream(), JsonPrimitive::new);
+    private ArrayNode referrers(SchemaRegistryRestRequest call) {
+        return call.page(reads.referrers(call.caller(), call.version()).stream(), IntNode::new);
     }
 
     /** Clients send 0 or -1 for an id that they do not have. */
-    private JsonObject register(SchemaRegistryRestRequest call) {
-        JsonObject body = call.json();
+    private ObjectNode register(SchemaRegistryRestRequest call) {
+        ObjectNode body = call.json();
         SchemaRegistryJsonCodec.refuseTagChanges(body);
         SchemaVersion requested = SchemaRegistryJsonCodec.version(body);
         SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
@@ -88,7 +90,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
         return responseOf(call, changes.register(call.caller(), registration));
     }
 
-    private JsonObject lookUp(SchemaRegistryRestRequest call) {
+    private ObjectNode lookUp(SchemaRegistryRestRequest call) {
         return responseOf(
                 call,
                 reads.lookUp(
@@ -98,7 +100,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
                         call.versionFilter()));
     }
 
-    private JsonObject byMetadata(SchemaRegistryRestRequest call) {
+    private ObjectNode byMetadata(SchemaRegistryRestRequest call) {
         List<String> keys = call.texts("key");
         List<String> values = call.texts("value");
         if (keys.size() != values.size()) {
@@ -114,12 +116,12 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
                         call.subject().title() + " has no version with these properties"));
     }
 
-    private JsonObject responseOf(SchemaRegistryRestRequest call, SchemaVersion version) {
+    private ObjectNode responseOf(SchemaRegistryRestRequest call, SchemaVersion version) {
         return SchemaRegistryJsonCodec.json(reads.inForm(version, call.text("format")));
     }
 
-    private JsonArray deleteSubject(SchemaRegistryRestRequest call) {
-        return call.page(delete(call, SchemaDeletionRequest.WHOLE_SUBJECT).stream(), JsonPrimitive::new);
+    private ArrayNode deleteSubject(SchemaRegistryRestRequest call) {
+        return call.page(delete(call, SchemaDeletionRequest.WHOLE_SUBJECT).stream(), IntNode::new);
     }
 
     private Integer deleteVersion(SchemaRegistryRestRequest call) {
@@ -132,7 +134,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
                 new SchemaDeletionRequest(call.subject(), version, call.is("permanent"), call.is("force")));
     }
 
-    private JsonObject check(SchemaRegistryRestRequest call, SubjectAndVersion against) {
+    private ObjectNode check(SchemaRegistryRestRequest call, SubjectAndVersion against) {
         SchemaCompatibilityResult compatibility;
         try {
             compatibility = reads.check(call.caller(), against, SchemaRegistryJsonCodec.definition(call.json()));
@@ -142,13 +144,13 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
             }
             compatibility = new SchemaCompatibilityResult(List.of(refused.getMessage()), List.of());
         }
-        JsonObject response = new JsonObject();
-        response.addProperty("is_compatible", compatibility.isCompatible());
+        ObjectNode response = JsonTrees.newObject();
+        response.put("is_compatible", compatibility.isCompatible());
         if (call.is("verbose")) {
-            JsonArray messages = new JsonArray();
+            ArrayNode messages = JsonTrees.newArray();
             compatibility.refusals().forEach(messages::add);
             compatibility.warnings().forEach(warning -> messages.add("warning: " + warning));
-            response.add("messages", messages);
+            response.set("messages", messages);
         }
         return response;
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryMerge;
 import io.lograft.broker.schema.rest.RestRig;
+import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaVersion;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
@@ -150,7 +151,7 @@ class RegistryCopyTest {
         assertThat(target.ask("GET /schemas/ids/2/schema?format=resolved").body())
                 .isEqualTo(old);
         String byGuid = "/schemas/guids/"
-                + source.ask("GET /schemas/ids/5").json().get("guid").getAsString();
+                + JsonTrees.text(source.ask("GET /schemas/ids/5").json().get("guid"));
         for (String path : List.of("/schemas/ids/5?format=resolved", "/subjects/sales-value/versions/latest", byGuid)) {
             assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
         }

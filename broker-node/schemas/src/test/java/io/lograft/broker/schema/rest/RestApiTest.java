@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.Names;
 import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.text.JsonTrees;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,7 @@ class RestApiTest {
                 .isEqualTo("[{'subject':'a','version':1},{'subject':'b','version':1}]");
         assertThat(api.ask("GET /schemas/ids/1/subjects").quoted()).isEqualTo("['a','b']");
         assertThat(api.ask("GET /schemas/ids/1/schema?subject=c").quoted()).isEqualTo("'string'");
-        String guid = first.json().get("guid").getAsString();
+        String guid = JsonTrees.text(first.json().get("guid"));
         assertThat(guid.replace("-", "")).as("the MD5 of the text").isEqualTo("095d71cf12556b9d5e330ad575b3df5d");
         assertThat(api.ask("GET /schemas/guids/" + guid).body()).isEqualTo(first.body());
         assertThat(api.ask("GET /schemas/guids/" + guid + "/ids").quoted()).isEqualTo("[{'context':'.','id':1}]");

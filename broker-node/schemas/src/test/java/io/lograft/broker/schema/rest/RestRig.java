@@ -2,8 +2,7 @@ package io.lograft.broker.schema.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.lograft.access.Names;
 import io.lograft.broker.access.Caller;
@@ -24,6 +23,7 @@ import io.lograft.broker.schema.service.SchemaRegistryWriteService;
 import io.lograft.broker.schema.service.SchemaTaskExecutor;
 import io.lograft.broker.schema.store.ModelSchemaLog;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
+import io.lograft.broker.text.JsonTrees;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +44,13 @@ public final class RestRig {
 
     /** A response. */
     public record Reply(int status, String body) {
-        public JsonObject json() {
-            return JsonParser.parseString(body).getAsJsonObject();
+        public JsonNode json() {
+            return JsonTrees.parse(body);
         }
 
         public int number(String field) {
             assertThat(json().has(field)).as("%s in %s", field, body).isTrue();
-            return json().get(field).getAsInt();
+            return JsonTrees.intOf(json().get(field));
         }
 
         int errorCode() {

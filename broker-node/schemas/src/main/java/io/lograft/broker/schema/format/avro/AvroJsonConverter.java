@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.format.avro;
 
-import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonWriter;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -40,59 +40,59 @@ final class AvroJsonConverter implements AvroValueVisitor {
     /** The numbers that consist only of characters of Base64. */
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\+?[0-9]++([eE]\\+?[0-9]++)?");
 
-    private final JsonWriter out;
+    private final JsonGenerator out;
 
-    AvroJsonConverter(JsonWriter out) {
+    AvroJsonConverter(JsonGenerator out) {
         this.out = out;
     }
 
     @Override
     public void beginObject() throws IOException {
-        out.beginObject();
+        out.writeStartObject();
     }
 
     @Override
     public void name(String name) throws IOException {
-        out.name(name);
+        out.writeFieldName(name);
     }
 
     @Override
     public void endObject() throws IOException {
-        out.endObject();
+        out.writeEndObject();
     }
 
     @Override
     public void beginArray() throws IOException {
-        out.beginArray();
+        out.writeStartArray();
     }
 
     @Override
     public void endArray() throws IOException {
-        out.endArray();
+        out.writeEndArray();
     }
 
     @Override
     public void text(String value) throws IOException {
-        out.value(value);
+        out.writeString(value);
     }
 
     @Override
     public void bool(boolean value) throws IOException {
-        out.value(value);
+        out.writeBoolean(value);
     }
 
     @Override
     public void nullValue() throws IOException {
-        out.nullValue();
+        out.writeNull();
     }
 
     @Override
     public void integer(Schema schema, long value) throws IOException {
         Optional<String> time = time(logicalType(schema), value);
         if (time.isPresent()) {
-            out.value(time.get());
+            out.writeString(time.get());
         } else {
-            out.value(value);
+            out.writeNumber(value);
         }
     }
 
@@ -100,9 +100,9 @@ final class AvroJsonConverter implements AvroValueVisitor {
     @Override
     public void real(Number value) throws IOException {
         if (Double.isFinite(value.doubleValue())) {
-            out.value(value);
+            out.writeNumber(value.toString());
         } else {
-            out.value(value.toString());
+            out.writeString(value.toString());
         }
     }
 
@@ -110,12 +110,12 @@ final class AvroJsonConverter implements AvroValueVisitor {
     public void bytes(Schema schema, byte[] bytes) throws IOException {
         OptionalInt scale = decimalScale(schema);
         if (scale.isPresent() && bytes.length > 0 && bytes.length <= DECIMAL_BYTES_MAX) {
-            out.value(new BigDecimal(new BigInteger(bytes), scale.getAsInt()));
+            out.writeNumber(new BigDecimal(new BigInteger(bytes), scale.getAsInt()));
         } else if (logicalType(schema).equals("uuid") && bytes.length == UUID_BYTES) {
             ByteBuffer halves = ByteBuffer.wrap(bytes);
-            out.value(new UUID(halves.getLong(), halves.getLong()).toString());
+            out.writeString(new UUID(halves.getLong(), halves.getLong()).toString());
         } else {
-            out.value(Base64.getEncoder().encodeToString(bytes));
+            out.writeString(Base64.getEncoder().encodeToString(bytes));
         }
     }
 
@@ -133,12 +133,12 @@ final class AvroJsonConverter implements AvroValueVisitor {
     }
 
     /** The inverse of {@link #integer}. The inverses throw unchecked exceptions if a value does not fit. */
-    static long integerOf(Schema schema, JsonPrimitive value) {
+    static long integerOf(Schema schema, JsonNode value) {
         if (value.isNumber()) {
-            return value.getAsBigDecimal().longValueExact();
+            return value.decimalValue().longValueExact();
         }
         String type = logicalType(schema);
-        String text = value.getAsString();
+        String text = value.asText();
         if (type.equals("date")) {
             return LocalDate.parse(text).toEpochDay();
         }
@@ -156,17 +156,17 @@ final class AvroJsonConverter implements AvroValueVisitor {
                                 : Instant.parse(text));
     }
 
-    static double realOf(JsonPrimitive value) {
-        if (!value.isNumber() && !value.getAsString().matches("NaN|-?Infinity")) {
-            throw new NumberFormatException(value.getAsString());
+    static double realOf(JsonNode value) {
+        if (!value.isNumber() && !value.asText().matches("NaN|-?Infinity")) {
+            throw new NumberFormatException(value.asText());
         }
-        return value.getAsDouble();
+        return Double.parseDouble(value.asText());
     }
 
-    static byte[] bytesOf(Schema schema, JsonPrimitive value) {
+    static byte[] bytesOf(Schema schema, JsonNode value) {
         OptionalInt scale = decimalScale(schema);
         if (scale.isPresent() && value.isNumber()) {
-            BigDecimal scaled = value.getAsBigDecimal().setScale(scale.getAsInt(), RoundingMode.UNNECESSARY);
+            BigDecimal scaled = value.decimalValue().setScale(scale.getAsInt(), RoundingMode.UNNECESSARY);
             if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
                     && scaled.precision() > decimal.getPrecision()) {
                 throw new ArithmeticException("the number has more digits than its precision");
@@ -179,16 +179,16 @@ final class AvroJsonConverter implements AvroValueVisitor {
             System.arraycopy(digits, 0, padded, padded.length - digits.length, digits.length);
             return padded;
         }
-        if (!value.isString()) {
+        if (!value.isTextual()) {
             throw new IllegalArgumentException("bytes are written in Base64");
         }
         if (logicalType(schema).equals("uuid")) {
-            return HexFormat.of().parseHex(value.getAsString().replace("-", ""));
+            return HexFormat.of().parseHex(value.asText().replace("-", ""));
         }
-        if (scale.isPresent() && !isClearlyBase64(value.getAsString())) {
+        if (scale.isPresent() && !isClearlyBase64(value.asText())) {
             throw new IllegalArgumentException("a decimal is written as a number without quotes");
         }
-        return Base64.getDecoder().decode(value.getAsString());
+        return Base64.getDecoder().decode(value.asText());
     }
 
     /** Java's decoder also accepts texts such as "100", "1250" and "N/A", which would become unrelated amounts. */

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.format.avro;
 
-import com.google.gson.stream.JsonWriter;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.lograft.broker.schema.format.BoundedStringWriter;
 import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -12,6 +12,7 @@ import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.text.JsonText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,9 @@ public final class AvroSchema extends ParsedSchema implements PayloadJsonRendere
     @Override
     public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
         BoundedStringWriter json = new BoundedStringWriter(jsonCharsMax);
-        AvroBinaryReader.read(root, envelope.payload(), new AvroJsonConverter(new JsonWriter(json)));
+        JsonGenerator out = JsonText.generator(json);
+        AvroBinaryReader.read(root, envelope.payload(), new AvroJsonConverter(out));
+        out.close();
         return new Rendering(recordName(), json.toString());
     }
 

@@ -1,11 +1,11 @@
 package io.lograft.broker.schema.format.avro;
 
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema.Origin;
 import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
-import io.lograft.broker.text.JsonSurrogateEscapes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,9 +92,9 @@ public final class AvroSchemaParser {
                 : new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         for (NamedSchemaText reference : references) {
             SchemaTaskTimeoutException.throwIfInterrupted();
-            parser.parse(JsonSurrogateEscapes.unescape(reference.text()));
+            parser.parse(CanonicalJson.unescapeSurrogates(reference.text()));
         }
-        return parser.parse(JsonSurrogateEscapes.unescape(text));
+        return parser.parse(CanonicalJson.unescapeSurrogates(text));
     }
 
     private static Types parse(String text, List<Schema> known, Origin origin) {
@@ -104,7 +104,7 @@ public final class AvroSchemaParser {
         known.forEach(context::put);
         Schema root = new Schema.Parser(context)
                 .setValidateDefaults(origin == Origin.NEW)
-                .parseInternal(JsonSurrogateEscapes.unescape(text));
+                .parseInternal(CanonicalJson.unescapeSurrogates(text));
         Types types = typesOf(root);
         return (known.isEmpty() && types.undefined.isEmpty() && !types.isLinked())
                 ? typesOf(parseWithCopiedTypes(text, List.of(), origin))

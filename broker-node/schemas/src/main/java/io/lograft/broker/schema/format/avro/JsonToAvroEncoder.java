@@ -1,11 +1,11 @@
 package io.lograft.broker.schema.format.avro;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.PayloadDecodeException;
+import io.lograft.broker.text.JsonTrees;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -50,50 +50,48 @@ final class JsonToAvroEncoder {
     }
 
     static byte[] encode(Schema root, String json) throws IOException {
-        JsonElement value = CanonicalJson.parseRecord(json);
+        JsonNode value = CanonicalJson.parseRecord(json);
         JsonToAvroEncoder writer = new JsonToAvroEncoder(json.length());
         byte[] encoded = writer.encoded(root, value);
         // Confluent's serializers write a value that is only bytes without its length.
-        return root.getType() == Schema.Type.BYTES
-                ? AvroJsonConverter.bytesOf(root, value.getAsJsonPrimitive())
-                : encoded;
+        return root.getType() == Schema.Type.BYTES ? AvroJsonConverter.bytesOf(root, value) : encoded;
     }
 
-    private byte[] encoded(Schema schema, JsonElement value) throws IOException {
+    private byte[] encoded(Schema schema, JsonNode value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         write(schema, value, EncoderFactory.get().directBinaryEncoder(bytes, null));
         return bytes.toByteArray();
     }
 
-    private void write(Schema schema, JsonElement value, Encoder out) throws IOException {
+    private void write(Schema schema, JsonNode value, Encoder out) throws IOException {
         if (--stepsLeft < 0) {
             throw new PayloadDecodeException("its unions leave too many choices");
         }
         if (schema.isUnion()) {
             union(schema, value, out);
-        } else if (schema.getType() == Schema.Type.RECORD && value instanceof JsonObject fields) {
+        } else if (schema.getType() == Schema.Type.RECORD && value instanceof ObjectNode fields) {
             record(schema, fields, out);
-        } else if (schema.getType() == Schema.Type.MAP && value instanceof JsonObject entries) {
+        } else if (schema.getType() == Schema.Type.MAP && value instanceof ObjectNode entries) {
             out.setItemCount(entries.size());
-            for (Map.Entry<String, JsonElement> entry : entries.entrySet()) {
+            for (Map.Entry<String, JsonNode> entry : entries.properties()) {
                 out.writeString(entry.getKey());
                 write(schema.getValueType(), entry.getValue(), out);
             }
             out.writeMapEnd();
-        } else if (schema.getType() == Schema.Type.ARRAY && value instanceof JsonArray elements) {
+        } else if (schema.getType() == Schema.Type.ARRAY && value instanceof ArrayNode elements) {
             out.setItemCount(elements.size());
-            for (JsonElement element : elements) {
+            for (JsonNode element : elements) {
                 write(schema.getElementType(), element, out);
             }
             out.writeArrayEnd();
-        } else if (value instanceof JsonPrimitive scalar) {
-            scalar(schema, scalar, out);
-        } else if (schema.getType() != Schema.Type.NULL || !value.isJsonNull()) {
+        } else if (JsonTrees.isScalar(value)) {
+            scalar(schema, value, out);
+        } else if (schema.getType() != Schema.Type.NULL || !value.isNull()) {
             throw misfit(schema);
         }
     }
 
-    private void union(Schema schema, JsonElement value, Encoder out) throws IOException {
+    private void union(Schema schema, JsonNode value, Encoder out) throws IOException {
         PayloadDecodeException last = misfit(schema);
         for (int index : branchOrder(schema.getTypes(), value)) {
             Schema branch = schema.getTypes().get(index);
@@ -109,26 +107,26 @@ final class JsonToAvroEncoder {
         throw last;
     }
 
-    private static List<Integer> branchOrder(List<Schema> branches, JsonElement value) {
+    private static List<Integer> branchOrder(List<Schema> branches, JsonNode value) {
         Stream<Integer> indexes = IntStream.range(0, branches.size()).boxed();
-        if (value instanceof JsonPrimitive number && number.isNumber()) {
-            indexes = indexes.sorted(Comparator.comparing(index -> rounding(branches.get(index), number)));
+        if (value.isNumber()) {
+            indexes = indexes.sorted(Comparator.comparing(index -> rounding(branches.get(index), value)));
         }
         return indexes.toList();
     }
 
-    private static Rounding rounding(Schema branch, JsonPrimitive number) {
+    private static Rounding rounding(Schema branch, JsonNode number) {
         return switch (branch.getType()) {
-            case FLOAT -> isKeptAs(number, number.getAsFloat()) ? Rounding.NONE : Rounding.TO_FLOAT;
-            case DOUBLE -> isKeptAs(number, number.getAsDouble()) ? Rounding.NONE : Rounding.TO_DOUBLE;
+            case FLOAT -> isKeptAs(number, number.floatValue()) ? Rounding.NONE : Rounding.TO_FLOAT;
+            case DOUBLE -> isKeptAs(number, number.doubleValue()) ? Rounding.NONE : Rounding.TO_DOUBLE;
             default -> Rounding.NONE;
         };
     }
 
     /** An integer must be stored exactly. For a fraction such as 0.1, it is enough that the stored value is printed so. */
-    private static boolean isKeptAs(JsonPrimitive number, Number stored) {
+    private static boolean isKeptAs(JsonNode number, Number stored) {
         try {
-            BigDecimal written = number.getAsBigDecimal();
+            BigDecimal written = number.decimalValue();
             BigDecimal kept =
                     written.scale() == 0 ? new BigDecimal(stored.doubleValue()) : new BigDecimal(stored.toString());
             return written.compareTo(kept) == 0;
@@ -137,8 +135,9 @@ final class JsonToAvroEncoder {
         }
     }
 
-    private void record(Schema schema, JsonObject fields, Encoder out) throws IOException {
-        for (String name : fields.keySet()) {
+    private void record(Schema schema, ObjectNode fields, Encoder out) throws IOException {
+        for (Map.Entry<String, JsonNode> given : fields.properties()) {
+            String name = given.getKey();
             if (schema.getField(name) == null) {
                 throw new PayloadDecodeException(schema.getFullName() + " has no field '" + name + "'");
             }
@@ -174,7 +173,7 @@ final class JsonToAvroEncoder {
         out.writeFixed(bytes.toByteArray());
     }
 
-    private static void scalar(Schema schema, JsonPrimitive value, Encoder out) throws IOException {
+    private static void scalar(Schema schema, JsonNode value, Encoder out) throws IOException {
         try {
             switch (schema.getType()) {
                 case INT -> out.writeInt(Math.toIntExact(AvroJsonConverter.integerOf(schema, value)));
@@ -197,15 +196,15 @@ final class JsonToAvroEncoder {
                 }
                 case BOOLEAN -> {
                     require(value.isBoolean(), schema);
-                    out.writeBoolean(value.getAsBoolean());
+                    out.writeBoolean(value.booleanValue());
                 }
                 case STRING -> {
-                    require(value.isString(), schema);
-                    out.writeString(value.getAsString());
+                    require(value.isTextual(), schema);
+                    out.writeString(value.asText());
                 }
                 case ENUM -> {
-                    require(schema.hasEnumSymbol(value.getAsString()), schema);
-                    out.writeEnum(schema.getEnumOrdinal(value.getAsString()));
+                    require(schema.hasEnumSymbol(value.asText()), schema);
+                    out.writeEnum(schema.getEnumOrdinal(value.asText()));
                 }
                 default -> throw misfit(schema);
             }

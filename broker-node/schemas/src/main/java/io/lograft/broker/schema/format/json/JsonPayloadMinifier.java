@@ -1,17 +1,19 @@
 package io.lograft.broker.schema.format.json;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.JsonWriter;
-import com.google.gson.stream.MalformedJsonException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import io.lograft.broker.schema.format.BoundedStringWriter;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.StrictJsonReaders;
-import java.io.EOFException;
+import io.lograft.broker.text.JsonText;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
@@ -20,8 +22,6 @@ import java.nio.charset.StandardCharsets;
  * schema.
  */
 public final class JsonPayloadMinifier implements PayloadJsonRenderer {
-    private static final int NESTING_MAX = 255;
-
     @Override
     public SchemaFormat format() {
         return SchemaFormat.JSON;
@@ -35,44 +35,33 @@ public final class JsonPayloadMinifier implements PayloadJsonRenderer {
                     .newDecoder()
                     .decode(envelope.payload().slice())
                     .toString();
-            copy(StrictJsonReaders.of(json, NESTING_MAX), new JsonWriter(text));
+            copy(CanonicalJson.unescapeSurrogates(json), text);
         } catch (CharacterCodingException binary) {
             throw new PayloadDecodeException("it is not UTF-8 text");
-        } catch (MalformedJsonException | EOFException malformed) {
+        } catch (JsonProcessingException malformed) {
             throw new PayloadDecodeException(
-                    "it is not valid JSON, or is nested more than " + NESTING_MAX + " levels deep");
+                    "it is not valid JSON, or is nested more than " + JsonText.DEPTH_MAX + " levels deep");
         }
         return new Rendering("", text.toString());
     }
 
-    private static void copy(JsonReader in, JsonWriter out) throws IOException {
-        for (JsonToken token = in.peek(); token != JsonToken.END_DOCUMENT; token = in.peek()) {
-            switch (token) {
-                case BEGIN_ARRAY -> {
-                    in.beginArray();
-                    out.beginArray();
+    private static void copy(String json, Writer text) throws IOException {
+        try (JsonParser in = JsonText.parser(json)) {
+            JsonGenerator out = JsonText.generator(text);
+            do {
+                JsonToken token = in.nextToken();
+                if (token == null) {
+                    throw new JsonParseException(in, "the text is empty");
+                } else if (token.isNumeric()) {
+                    out.writeNumber(in.getText());
+                } else {
+                    out.copyCurrentEvent(in);
                 }
-                case END_ARRAY -> {
-                    in.endArray();
-                    out.endArray();
-                }
-                case BEGIN_OBJECT -> {
-                    in.beginObject();
-                    out.beginObject();
-                }
-                case END_OBJECT -> {
-                    in.endObject();
-                    out.endObject();
-                }
-                case NAME -> out.name(in.nextName());
-                case STRING -> out.value(in.nextString());
-                case NUMBER -> out.jsonValue(in.nextString());
-                case BOOLEAN -> out.value(in.nextBoolean());
-                default -> {
-                    in.nextNull();
-                    out.nullValue();
-                }
+            } while (!in.getParsingContext().inRoot());
+            if (in.nextToken() != null) {
+                throw new JsonParseException(in, "there is text after the JSON");
             }
+            out.close();
         }
     }
 }

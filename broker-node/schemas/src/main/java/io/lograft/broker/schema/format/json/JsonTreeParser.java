@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ValueNode;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.PayloadDecodeException;
-import io.lograft.broker.text.JsonSurrogateEscapes;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -30,7 +30,7 @@ final class JsonTreeParser {
     private JsonTreeParser() {}
 
     static JsonNode schema(String text) throws IOException {
-        return USUAL.readTree(JsonSurrogateEscapes.unescape(text));
+        return USUAL.readTree(CanonicalJson.unescapeSurrogates(text));
     }
 
     /** Deserializers take only UTF-8 without a byte order mark. In draft 4, 1.0 is no integer. */
@@ -42,7 +42,7 @@ final class JsonTreeParser {
                 throw new PayloadDecodeException("it begins with a byte order mark");
             }
             JsonNode document = (draft == JsonSchemaDraftVersion.V4 ? OF_DRAFT_4 : USUAL)
-                    .readTree(JsonSurrogateEscapes.unescape(text));
+                    .readTree(CanonicalJson.unescapeSurrogates(text));
             if (document.isMissingNode()) {
                 throw new PayloadDecodeException("it is empty, which is not valid JSON");
             }

@@ -17,6 +17,7 @@ import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.text.JsonTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -188,9 +189,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
     public byte[] payloadOf(String json, String typeName) throws IOException {
         Descriptor type = typeNamed(typeName);
         Message.Builder message = DynamicMessage.newBuilder(type);
-        JsonFormat.parser()
-                .usingTypeRegistry(types())
-                .merge(CanonicalJson.parseRecord(json).toString(), message);
+        JsonFormat.parser().usingTypeRegistry(types()).merge(JsonTrees.write(CanonicalJson.parseRecord(json)), message);
         ByteBuffer bytes = ByteBuffer.wrap(message.buildPartial().toByteArray());
         ProtobufPayloadValidator.check(type, bytes, ProtobufPayloadValidator.Purpose.VALIDATION);
         return new ProtobufRecordPayload(type, bytes).withPath();
