@@ -2,6 +2,7 @@ package io.lograft.cli.apply;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.cli.SupportedVersionCheck;
 import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.cli.apply.model.DeclarationSection;
 import io.lograft.cli.apply.model.Declarations;
@@ -16,7 +17,6 @@ import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -42,7 +42,7 @@ record ClusterSnapshotReader(Admin admin) {
 
     /** Reads what the files list or own. Throws LograftException if the user may not describe something of that. */
     ClusterSnapshot readFor(Declarations files) {
-        ClusterDescription cluster = admin.describeCluster();
+        ClusterDescription cluster = SupportedVersionCheck.describe(admin);
         OwnedNames owned = files.owned();
         boolean hasAccess = !files.access().isEmpty()
                 || !files.roles().isEmpty()
@@ -69,7 +69,7 @@ record ClusterSnapshotReader(Admin admin) {
         return new ClusterSnapshot(
                 cluster.metadataVersion(),
                 settings,
-                reader.brokers(settings),
+                reader.brokers(),
                 visible,
                 reader.restorableTopics(),
                 queues.isEmpty() && !ownsTopics && !owned.hasAny(OwnedNames.Kind.QUEUES)
@@ -84,11 +84,10 @@ record ClusterSnapshotReader(Admin admin) {
 
     /** Reads these sections as far as the user may see them. */
     ClusterSnapshot readAll(Set<DeclarationSection> sections) {
-        ClusterDescription cluster = admin.describeCluster();
+        ClusterDescription cluster = SupportedVersionCheck.describe(admin);
         boolean hasAccess = Stream.of(DeclarationSection.ROLES, DeclarationSection.ACLS, DeclarationSection.QUOTAS)
                 .anyMatch(sections::contains);
-        boolean hasSchemas = sections.contains(DeclarationSection.SUBJECTS)
-                && InternalTopic.SCHEMAS.isReservedIn(cluster.metadataVersion());
+        boolean hasSchemas = sections.contains(DeclarationSection.SUBJECTS);
         List<AccessEntry> access = hasAccess ? admin.access().currentEntries() : List.of();
         ClusterSnapshot.Settings settings =
                 sections.contains(DeclarationSection.SETTINGS) ? settings(cluster) : settingsIfAllowed(cluster);
@@ -101,7 +100,7 @@ record ClusterSnapshotReader(Admin admin) {
         return new ClusterSnapshot(
                 cluster.metadataVersion(),
                 settings,
-                reader.brokers(settings),
+                reader.brokers(),
                 topics,
                 Set.of(),
                 sections.contains(DeclarationSection.QUEUES) ? queues(_ -> true, topics.keySet()) : new TreeMap<>(),

@@ -35,11 +35,7 @@ record ExportRightsChecker(Admin admin) {
 
     /** The answers that only a user with the right gets about a name that is not in use. */
     private static final Set<ErrorCode> AUTHORIZED = Set.of(
-            ErrorCode.UNKNOWN_TOPIC,
-            ErrorCode.INVALID_TOPIC_NAME,
-            ErrorCode.UNKNOWN_GROUP,
-            ErrorCode.UNKNOWN_SCHEMA,
-            ErrorCode.UNSUPPORTED_VERSION);
+            ErrorCode.UNKNOWN_TOPIC, ErrorCode.INVALID_TOPIC_NAME, ErrorCode.UNKNOWN_GROUP, ErrorCode.UNKNOWN_SCHEMA);
 
     List<Gap> gaps(Set<DeclarationSection> sections) {
         List<Access.Protection> brokers = new ArrayList<>();

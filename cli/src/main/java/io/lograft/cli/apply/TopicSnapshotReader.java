@@ -4,7 +4,6 @@ import io.lograft.cli.apply.model.ClusterSnapshot;
 import io.lograft.client.Admin;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicSettingsDescription;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +42,7 @@ final class TopicSnapshotReader {
         this.needsSources = needsSources.and(topic -> !topic.isInternal());
         Set<String> names = new TreeSet<>(declared);
         visible.stream().filter(this.needsSources).forEach(topic -> names.add(topic.name()));
-        described = ClusterSnapshotReader.unless(
-                        ErrorCode.UNSUPPORTED_VERSION, () -> admin.operations().describeTopicSettings(names))
-                .orElse(new TopicSettingsDescription(Map.of(), Set.of(), List.of()));
+        described = admin.operations().describeTopicSettings(names);
         for (TopicSettingsDescription.Broker broker : described.brokers()) {
             broker.defaults().forEach((key, one) -> one.value().ifPresent(value -> inherited.putIfAbsent(key, value)));
         }
@@ -55,26 +52,9 @@ final class TopicSnapshotReader {
         return described.restorableTopics();
     }
 
-    /**
-     * Returns what topics inherit. Brokers up to version 0.7.0 do not tell that. Two unknown brokers then stand for them:
-     * one that has the values for all brokers, and one that overrides each of them.
-     */
-    List<TopicSettingsDescription.Broker> brokers(ClusterSnapshot.Settings settings) {
-        if (!described.brokers().isEmpty()) {
-            return described.brokers();
-        }
-        Map<String, TopicSettingsDescription.Default> following = new HashMap<>();
-        SettingTable.ofTopics()
-                .forEach((key, setting) -> following.put(
-                        key,
-                        new TopicSettingsDescription.Default(
-                                Optional.ofNullable(
-                                        settings.own().get(setting.keys().broker())),
-                                Optional.empty(),
-                                false)));
-        return List.of(
-                new TopicSettingsDescription.Broker(-1, following, Set.of()),
-                new TopicSettingsDescription.Broker(-2, Map.of(), Set.of()));
+    /** Returns what topics inherit at each broker. */
+    List<TopicSettingsDescription.Broker> brokers() {
+        return described.brokers();
     }
 
     /** Throws LograftException if the user may not describe the settings of a topic that needs its sources. */
@@ -93,7 +73,7 @@ final class TopicSnapshotReader {
         return topics;
     }
 
-    /** Asks an older broker, or gets the denial. Returns empty if the topic was deleted a moment ago. */
+    /** Gets the denial, or a topic that is newer than the description. Returns empty if it was deleted a moment ago. */
     private Optional<ClusterSnapshot.Topic> askAlone(TopicDescription topic) {
         return ClusterSnapshotReader.unless(
                         ErrorCode.UNKNOWN_TOPIC, () -> admin.operations().topicSettings(topic.name()))

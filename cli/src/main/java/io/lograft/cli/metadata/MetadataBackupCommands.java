@@ -15,7 +15,6 @@ import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicDescription;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
@@ -230,8 +229,7 @@ final class MetadataBackupCommands {
 
     private static List<String> stepsForOlderMetadata(Instant since) {
         return List.of(
-                // Also with a registry in the metadata, because moved replicas are not adopted before metadata version
-                // 7.
+                // Also with a registry in the metadata, because its replicas may have moved since.
                 "before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
                         + " --from-logs LOG_DIR/unclaimed/N",
                 "if topics or partitions were added since: lograft kafka import LOG_DIR/unclaimed/N...; then set the"
@@ -366,7 +364,7 @@ final class MetadataBackupCommands {
         private static List<String> waitingTopics(Admin admin) {
             List<String> names = new ArrayList<>();
             ClusterDescription cluster = admin.describeCluster();
-            if (cluster.gaps().awaitsResume() && Feature.SEALED_TOPICS.isSupportedAt(cluster.metadataVersion())) {
+            if (cluster.gaps().awaitsResume()) {
                 admin.storage().status("").deletedTopics().stream()
                         .filter(topic -> !topic.brokersWithLogs().isEmpty())
                         .forEach(topic -> names.add(SealedNames.of(topic.name(), topic.id())));

@@ -2,24 +2,21 @@ package io.lograft.cli.migration;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Deadline;
 import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.SupportedVersionCheck;
 import io.lograft.cli.WaitNotice;
 import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.ProbeTopicNames;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,9 +57,6 @@ final class KafkaImportCommand implements Callable<Integer> {
 
     /** A cluster refuses to create this topic for a user, so it is imported only if {@code --topic} names it. */
     private static final String SCHEMAS = InternalTopic.SCHEMAS.topicName();
-
-    private static final Duration VERSION_WAIT = Duration.ofSeconds(3);
-    private static final long VERSION_POLL_MS = 100;
 
     @Parameters(
             paramLabel = "DIR",
@@ -127,7 +121,7 @@ final class KafkaImportCommand implements Callable<Integer> {
                                 + " --incomplete");
             }
             if (!isDryRun) {
-                awaitVersion(context, cluster);
+                var unused = SupportedVersionCheck.describe(cluster.admin());
             }
             Map<String, String> defaults = retentionDefaults(cluster, report);
             forEachTopic(context, "comparing with this cluster", topics, topic -> topic.compare(defaults));
@@ -175,22 +169,6 @@ final class KafkaImportCommand implements Callable<Integer> {
             for (TopicImporter topic : topics) {
                 step.run(topic);
                 done.incrementAndGet();
-            }
-        }
-    }
-
-    /** Waits for the required metadata version, which a new cluster reaches shortly after its start. */
-    private static void awaitVersion(CliContext context, Lograft cluster) throws InterruptedException {
-        try (var _ = WaitNotice.of(context.err(), "waiting for a metadata version that supports imports")) {
-            if (!new Deadline(VERSION_WAIT)
-                    .until(
-                            () -> Feature.KAFKA_IMPORT.isSupportedAt(
-                                    cluster.admin().describeCluster().metadataVersion()),
-                            VERSION_POLL_MS)) {
-                throw new LograftException(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
-                                + " upgrade. Nothing was written");
             }
         }
     }

@@ -1,8 +1,6 @@
 package io.lograft.cli.planning;
 
-import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.client.ClusterDescription;
-import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
@@ -10,24 +8,19 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
-import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,38 +58,6 @@ final class ClientSideClusterImageBuilder {
             topic.partitions().forEach(partition -> records.add(partition(id, partition)));
         }
         return ClusterImage.empty().apply(1, records);
-    }
-
-    /** Converts partition sizes and rates into the broker reports that the planner expects. */
-    static Map<BrokerId, BrokerLoadReport> reports(ClusterImage image, Operations.ClusterLoad load) {
-        Map<BrokerId, BrokerLoadReport> reports = new HashMap<>();
-        for (TopicImage topic : image.topics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                Operations.Load its = load.partitions()
-                        .getOrDefault(new TopicPartition(topic.name(), partition.partition()), Operations.Load.NONE);
-                PartitionId id = new PartitionId(topic.id(), partition.partition());
-                BrokerLoadReport report = reports.computeIfAbsent(
-                        partition.replicaIds().getFirst(),
-                        first -> new BrokerLoadReport(
-                                List.of(new BrokerLoadReport.Disk(DIRECTORY, 0, 0, new HashMap<>())),
-                                new HashMap<>(),
-                                false));
-                report.disks().getFirst().replicaBytes().put(id, its.sizeBytes());
-                report.rates().put(id, new BrokerLoadReport.Rates(its.producedBytesRate(), its.fetchedBytesRate()));
-            }
-        }
-        return reports;
-    }
-
-    /** The planner's moves as a reassignment. */
-    static Map<TopicPartition, List<Integer>> targets(ClusterImage image, List<PlannedMove> moves) {
-        Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
-        moves.forEach(move -> targets.put(
-                new TopicPartition(
-                        image.topic(move.partition().topic()).orElseThrow().name(),
-                        move.partition().partition()),
-                move.targetIds().stream().map(BrokerId::value).toList()));
-        return targets;
     }
 
     private static MetadataRecord broker(ClusterDescription.Broker broker, boolean isRetiring) {

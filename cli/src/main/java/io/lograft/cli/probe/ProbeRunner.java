@@ -61,9 +61,6 @@ final class ProbeRunner {
                                         + " and read on topic:" + ProbeTopicNames.PREFIX + "*"),
                         failed);
             }
-            if (failed.code() == ErrorCode.UNSUPPORTED_VERSION) {
-                throw failed;
-            }
             String stage = report.leaders().isEmpty() ? "it cannot start: " : "the call that held its topic failed: ";
             return new ProbeReport(
                     report.leaders(),

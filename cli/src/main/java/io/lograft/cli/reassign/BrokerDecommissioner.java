@@ -11,29 +11,21 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
 import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
-import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.client.reassign.ReassignmentOutcome;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves all replicas off one broker for the CLI, and shows the progress. From metadata version 6 on, the controller
- * moves them, and this class only requests that and waits. In an older cluster it runs the planner itself. Not
+ * Checks that a broker can be emptied, waits while the controller moves its replicas off, and shows the progress. Not
  * thread-safe.
  */
 public final class BrokerDecommissioner {
-    /** The most plans that are made; one is enough unless topics are created meanwhile or another broker fails. */
-    private static final int ROUNDS_MAX = 20;
-
     private static final int NOT_RETIRING_POLLS_MAX = 5;
     private static final long DELETED_TOPICS_POLL_MS = 500;
 
@@ -43,16 +35,10 @@ public final class BrokerDecommissioner {
     private final Deadline deadline;
     private final Set<TopicPartition> moved = new HashSet<>();
     private final Set<String> reported = new HashSet<>();
-    private int rounds;
     private int notRetiringPolls;
-    private String lastRefusal = "new topics keep being created on it";
 
     /** The cluster's and the topics' descriptions from one poll. */
     private record Snapshot(ClusterDescription cluster, List<TopicDescription> topics) {}
-
-    private interface Step {
-        void take(Snapshot snapshot) throws InterruptedException;
-    }
 
     BrokerDecommissioner(CliContext context, Admin admin, int brokerId, Deadline deadline) {
         this.context = context;
@@ -99,24 +85,38 @@ public final class BrokerDecommissioner {
     void checkUnlessRetiring(List<Integer> retiring) throws InterruptedException {
         Snapshot snapshot = describe();
         if (!isRetiring(Deadline.retryThroughOutage(admin.balance()::status))) {
-            plan(snapshot, retiring);
+            checkMoves(snapshot, retiring);
         }
         moved.addAll(hostedPartitions(snapshot));
     }
 
     /** Waits for the controller's moves, and prints why any are blocked. */
     void await(String task) throws InterruptedException {
-        pollUntilEmpty(task, snapshot -> {
-            moved.addAll(hostedPartitions(snapshot));
-            BalanceDescription status = checkedStatus();
-            status.holdups().stream()
-                    .filter(blocked ->
-                            blocked.isBlocking() && blocked.brokerId() == brokerId && reported.add(blocked.text()))
-                    .forEach(blocked -> context.err().println("waiting: " + BalanceFindings.sentence(blocked)));
-        });
-        if (Feature.SEALED_TOPICS.isSupportedAt(
-                Deadline.retryThroughOutage(admin::describeCluster).metadataVersion())) {
-            awaitDeletedTopics();
+        try (ReassignmentProgressPrinter progress = new ReassignmentProgressPrinter(task, context.err())) {
+            for (Snapshot snapshot = describe(); !hostedPartitions(snapshot).isEmpty(); snapshot = describe()) {
+                showProgress(snapshot, progress);
+            }
+        }
+        awaitDeletedTopics();
+    }
+
+    private void showProgress(Snapshot snapshot, ReassignmentProgressPrinter progress) throws InterruptedException {
+        Set<TopicPartition> held = hostedPartitions(snapshot);
+        moved.addAll(held);
+        checkedStatus().holdups().stream()
+                .filter(blocked ->
+                        blocked.isBlocking() && blocked.brokerId() == brokerId && reported.add(blocked.text()))
+                .forEach(blocked -> context.err().println("waiting: " + BalanceFindings.sentence(blocked)));
+        progress.show(
+                Deadline.retryThroughOutage(() -> ReassignmentLister.inProgress(admin, held::contains)),
+                held.size(),
+                snapshot.cluster());
+        if (deadline.isExpired()) {
+            throw new CliFailure(
+                    "REQUEST_TIMED_OUT",
+                    "after " + deadline.limit().toSeconds() + " s " + Amount.present(held.size(), "partition")
+                            + " still on the way from broker " + brokerId
+                            + "; the moves continue, and partition reassign status shows the progress");
         }
     }
 
@@ -166,48 +166,13 @@ public final class BrokerDecommissioner {
                 .isPresent();
     }
 
-    /** Plans and begins the moves until none is left. */
-    void moveFromClient(String task, ReassignmentOptions options) throws InterruptedException {
-        pollUntilEmpty(task, snapshot -> {
-            Map<TopicPartition, List<Integer>> targets = plan(snapshot, List.of(brokerId));
-            if (!targets.isEmpty()) {
-                begin(targets, options);
-            }
-        });
-    }
-
-    /** Drains the broker if it is live, and says whether it was. */
-    boolean drain() throws InterruptedException {
+    /** Drains the broker if it is live. */
+    void drain() throws InterruptedException {
         boolean isLive = find(Deadline.retryThroughOutage(admin::describeCluster), brokerId)
                 .filter(broker -> !broker.isFenced())
                 .isPresent();
         if (isLive) {
             Deadline.retryThroughOutage(() -> admin.drainBroker(brokerId));
-        }
-        return isLive;
-    }
-
-    private void pollUntilEmpty(String task, Step step) throws InterruptedException {
-        try (ReassignmentProgressPrinter progress = new ReassignmentProgressPrinter(task, context.err())) {
-            while (true) {
-                Snapshot snapshot = describe();
-                Set<TopicPartition> held = hostedPartitions(snapshot);
-                if (held.isEmpty()) {
-                    return;
-                }
-                step.take(snapshot);
-                progress.show(
-                        Deadline.retryThroughOutage(() -> ReassignmentLister.inProgress(admin, held::contains)),
-                        held.size(),
-                        snapshot.cluster());
-                if (deadline.isExpired()) {
-                    throw new CliFailure(
-                            "REQUEST_TIMED_OUT",
-                            "after " + deadline.limit().toSeconds() + " s " + Amount.present(held.size(), "partition")
-                                    + " still on the way from broker " + brokerId
-                                    + "; the moves continue, and partition reassign status shows the progress");
-                }
-            }
         }
     }
 
@@ -225,8 +190,8 @@ public final class BrokerDecommissioner {
                 .collect(Collectors.toSet());
     }
 
-    /** Plans the moves. Throws if they are impossible, or would leave a partition with fewer replicas. */
-    private Map<TopicPartition, List<Integer>> plan(Snapshot snapshot, List<Integer> retiring) {
+    /** Throws if the moves are impossible, or would leave a partition with fewer replicas. */
+    private void checkMoves(Snapshot snapshot, List<Integer> retiring) {
         ClientSideBalancePlanner.Decommission plan =
                 ClientSideBalancePlanner.decommission(snapshot.cluster(), snapshot.topics(), retiring);
         List<TopicPartition> unplaced = plan.unplaced();
@@ -240,50 +205,14 @@ public final class BrokerDecommissioner {
                     + ReassignStatusCommand.names(unplaced) + "; add a broker, or give them fewer replicas first");
         }
         List<TopicPartition> leaderless = plan.leaderless();
-        if (!leaderless.isEmpty() && rounds == 0) {
+        if (!leaderless.isEmpty()) {
             throw unsafe(Amount.present(leaderless.size(), "partition")
                     + " without a leader that others could copy from: " + ReassignStatusCommand.names(leaderless)
                     + "; start the brokers of their ISRs first, as topic describe shows them");
         }
-        return plan.targets();
     }
 
     private CliFailure unsafe(String why) {
-        String before = rounds == 0
-                ? "broker " + brokerId + " stays as it is: "
-                : "broker " + brokerId + " has handed over some of its partitions, but not all: ";
-        return new CliFailure("UNSAFE_CHANGE", before + why);
-    }
-
-    /**
-     * Starts one round of reassignments. A rejection ends the command only if nothing has changed yet; later rounds
-     * replan from the current state.
-     */
-    private void begin(Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
-        if (rounds == ROUNDS_MAX) {
-            throw new CliFailure(
-                    "REQUEST_TIMED_OUT",
-                    "after " + rounds + " rounds " + Amount.present(targets.size(), "partition") + " still on broker "
-                            + brokerId + ": " + lastRefusal);
-        }
-        if (rounds == 0) {
-            refusal(admin.reassignPartitions(targets, options.validateOnly())).ifPresent(why -> {
-                throw new CliFailure(why.code().name(), "broker " + brokerId + " stays as it is: " + why.reason());
-            });
-        }
-        rounds++;
-        List<ReassignmentOutcome> outcomes = admin.reassignPartitions(targets, options);
-        outcomes.stream()
-                .filter(ReassignmentOutcome::isAccepted)
-                .forEach(outcome -> moved.add(outcome.topicPartition()));
-        refusal(outcomes).ifPresent(why -> lastRefusal = why.getMessage());
-    }
-
-    /** Returns the first rejection, ignoring topics that were deleted meanwhile. */
-    private static Optional<LograftException> refusal(List<ReassignmentOutcome> outcomes) {
-        return outcomes.stream()
-                .flatMap(outcome -> outcome.refusal().stream())
-                .filter(why -> why.code() != ErrorCode.UNKNOWN_TOPIC)
-                .findFirst();
+        return new CliFailure("UNSAFE_CHANGE", "broker " + brokerId + " stays as it is: " + why);
     }
 }

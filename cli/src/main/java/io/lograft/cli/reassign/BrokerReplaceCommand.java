@@ -10,7 +10,6 @@ import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -58,10 +57,7 @@ public final class BrokerReplaceCommand extends BrokerRemovalSubcommand {
                     "the cluster has no broker " + oldId + ", so there is nothing to replace");
         }
         BrokerDecommissioner decommissioner = new BrokerDecommissioner(context, admin, oldId, deadline);
-        // An older cluster rejects the request, with advice on what to do.
-        if (Feature.HEALING.isSupportedAt(before.metadataVersion())) {
-            decommissioner.checkUnlessRetiring(List.of(oldId));
-        }
+        decommissioner.checkUnlessRetiring(List.of(oldId));
         admin.balance().replace(oldId, newId, throttle);
         decommissioner.await("replace broker " + oldId);
         ClusterDescription after;

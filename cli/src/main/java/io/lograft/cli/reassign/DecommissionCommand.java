@@ -5,8 +5,6 @@ import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
-import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,20 +51,10 @@ public final class DecommissionCommand extends BrokerRemovalSubcommand {
                     "broker " + brokerId + " stays in the cluster"
                             + (isDraining ? "; to end its drain: lograft broker undrain " + brokerId : ""));
         }
-        String task = "decommission broker " + brokerId;
-        if (Feature.HEALING.isSupportedAt(described.metadataVersion())) {
-            decommissioner.checkUnlessRetiring(List.of(brokerId));
-            admin.balance().decommission(brokerId, throttle);
-            decommissioner.await(task);
-            decommissioner.drain();
-        } else {
-            ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(throttle);
-            decommissioner.moveFromClient(task, options);
-            if (decommissioner.drain()) {
-                decommissioner.moveFromClient(
-                        task, options); // Replicas may have been made on the broker before it drained.
-            }
-        }
+        decommissioner.checkUnlessRetiring(List.of(brokerId));
+        admin.balance().decommission(brokerId, throttle);
+        decommissioner.await("decommission broker " + brokerId);
+        decommissioner.drain();
         return result(BrokerDecommissioner.require(admin.describeCluster(), brokerId), decommissioner.movedCount());
     }
 

@@ -142,7 +142,7 @@ final class ReassignExecuteCommand extends ReplicaMoveSubcommand {
         return settled;
     }
 
-    static void failOnRefusal(List<ReassignmentOutcome> outcomes, boolean isBegun) {
+    private static void failOnRefusal(List<ReassignmentOutcome> outcomes, boolean isBegun) {
         List<LograftException> refusals =
                 outcomes.stream().flatMap(outcome -> outcome.refusal().stream()).toList();
         if (!refusals.isEmpty()) {

@@ -6,15 +6,12 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.TextTable;
-import io.lograft.cli.planning.ClientSideBalancePlanner;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
-import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -22,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -38,9 +34,6 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
 public final class RebalanceCommand extends ReplicaMoveSubcommand {
-    /** The copy rate for a cluster that has no balance.copy.bytes.per.second yet. */
-    private static final long COPY_BYTES_PER_SECOND = 50_000_000;
-
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
     private boolean isDryRun;
 
@@ -89,29 +82,19 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
     protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         long requested = throttle(throttle);
         Admin admin = cluster.admin();
-        ClusterDescription described = admin.describeCluster();
-        Set<Integer> live = live(described);
+        Set<Integer> live = live(admin.describeCluster());
         Operations.ClusterLoad load = admin.operations().load();
-        List<TopicDescription> topics = ReassignmentLister.topics(admin);
-        List<LoadedPartition> parts = parts(topics, load, live);
-        boolean asksController = Feature.HEALING.isSupportedAt(described.metadataVersion());
-        Map<TopicPartition, List<Integer>> targets;
-        if (asksController) {
-            targets =
-                    isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(requested);
-        } else {
-            targets = ClientSideBalancePlanner.rebalance(described, topics, load);
-        }
+        List<LoadedPartition> parts = parts(ReassignmentLister.topics(admin), load, live);
+        Map<TopicPartition, List<Integer>> targets =
+                isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(requested);
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
                         .filter(broker -> !part.replicas().contains(broker))
                         .map(broker -> part.load()))
                 .reduce(Operations.Load.NONE, Operations.Load::plus);
-        Optional<BalanceDescription> status =
-                asksController ? Optional.of(admin.balance().status()) : Optional.empty();
-        long copyRate = status.map(BalanceDescription::copyBytesPerSecond).orElse(COPY_BYTES_PER_SECOND);
+        BalanceDescription status = admin.balance().status();
         // A replica that gets less than clients write never catches up.
-        long limit = requested > 0 ? requested : copyRate + Math.round(copied.producedBytesRate());
+        long limit = requested > 0 ? requested : status.copyBytesPerSecond() + Math.round(copied.producedBytesRate());
 
         List<BrokerChange> brokers = live.stream()
                 .map(id -> new BrokerChange(
@@ -133,15 +116,9 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
 
         if (targets.isEmpty()) {
             // Full disks can be the reason that the plan is empty.
-            status.ifPresent(
-                    known -> known.notes().forEach(note -> context.err().println("note: " + note)));
+            status.notes().forEach(note -> context.err().println("note: " + note));
         } else if (!isDryRun) {
             context.out().flush();
-            if (!asksController) {
-                ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
-                ReassignExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
-                ReassignExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
-            }
             ReassignExecuteCommand.await(context, cluster, targets);
             context.err().println("done; preferred leaders take over within the next minutes");
         }

@@ -8,6 +8,7 @@ import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.RemoteStoragePlace;
+import io.lograft.cli.SupportedVersionCheck;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
  */
 public final class RestoreCommands {
     private static final String SKIPPED_OFFSETS =
-            "from metadata version 7 on, new records follow a gap of offsets, so that the restored partitions reuse no offset";
+            "new records follow a gap of offsets, so that the restored partitions reuse no offset";
 
     private record TopicOutcome(
             @Json.Flat TopicRow topic,
@@ -127,7 +128,7 @@ public final class RestoreCommands {
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-
+            var unused = SupportedVersionCheck.describe(cluster.admin());
             RestoreAdmin.RestoredTopicReport report;
             try (var _ = WaitNotice.of(context.err(), "restoring topic " + name)) {
                 report = cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);

@@ -304,7 +304,8 @@ class BrokerMainTest {
         assertThat(errors()).startsWith("error: UNAVAILABLE: no broker runs with log.dirs=");
         Path logs = Files.createDirectories(directory.resolve("log"));
         ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current());
-        Files.writeString(logs.resolve("broker.pid"), new ProcessIdentity(self.pid(), self.startedAtMs() - 1).text());
+        Files.writeString(
+                logs.resolve("broker.pid"), new ProcessIdentity(self.pid(), self.startedAtMs() - 1, "").text());
         assertThat(run(withDirectories("stop")))
                 .as("another process has the number")
                 .isEqualTo(1);

@@ -139,7 +139,7 @@ class LocalClusterLayoutTest {
         ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current());
         assertThat(ProcessIdentity.parse(self.text())).contains(self);
         assertThat(self.find()).contains(ProcessHandle.current());
-        assertThat(new ProcessIdentity(self.pid(), self.startedAtMs() - 1000).find())
+        assertThat(new ProcessIdentity(self.pid(), self.startedAtMs() - 1000, "").find())
                 .isEmpty();
         assertThat(ProcessIdentity.parse("")).isEmpty();
         assertThat(ProcessIdentity.parse("1 2 3 4")).isEmpty();

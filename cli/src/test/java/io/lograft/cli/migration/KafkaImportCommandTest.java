@@ -53,7 +53,6 @@ class KafkaImportCommandTest {
 
     @BeforeEach
     void writeSource() throws IOException {
-        cluster.metadataVersion = 2;
         ByteArrayOutputStream segment = new ByteArrayOutputStream();
         for (int offset = 0; offset < 10; offset++) {
             segment.writeBytes(batch(offset, "old-" + offset));

@@ -293,20 +293,11 @@ class ReassignCommandsTest {
     }
 
     @Test
-    void aClusterThatIsNotUpgradedIsRebalancedByTheCommandItself() {
-        assertThat(run("cluster", "rebalance")).as(err).isZero();
-
-        assertThat(fake.all().values().stream().flatMap(List::stream)).containsExactlyInAnyOrder(1, 2, 3, 4);
-        assertThat(fake.requests()).allMatch(request -> request.getThrottleBytesPerSecond() >= 50_000_000);
-    }
-
-    @Test
     void aBrokerIsDecommissioned() {
         fake.partition("__internal", 0, 2);
-        fake.onDrain(() -> fake.partition("new", 0, 2, 3));
         assertThat(run("broker", "decommission", "2", "--throttle", "99")).isZero();
         assertThat(out).isEqualTo("""
-            broker 2 has no replicas any more; 4 partitions were moved
+            broker 2 has no replicas any more; 3 partitions were moved
             it still votes on the metadata: lograft metadata add-voter OTHER, if there is one, then\
              lograft metadata remove-voter 2
             then stop it, on its machine: lograft broker stop, and take it off the cluster's\
@@ -314,7 +305,7 @@ class ReassignCommandsTest {
             """);
         assertThat(err).contains("decommission broker 2: 0 of 3 partitions moved");
         assertThat(fake.all().values()).allMatch(replicas -> !replicas.contains(2));
-        assertThat(fake.requests()).allMatch(request -> request.getThrottleBytesPerSecond() == 99);
+        assertThat(fake.retirements()).singleElement().matches(request -> request.getThrottleBytesPerSecond() == 99);
         assertThat(run("-o", "json", "broker", "decommission", "2")).isZero();
         assertThat(out)
                 .isEqualTo(
@@ -346,7 +337,7 @@ class ReassignCommandsTest {
         List.of(1, 2, 3).forEach(fake::fence);
         assertThat(run("broker", "decommission", "4")).isEqualTo(1);
         assertThat(err).contains(": no other broker is live and not draining, which leaves no place for 7 partitions");
-        assertThat(fake.requests()).isEmpty();
+        assertThat(fake.retirements()).isEmpty();
     }
 
     @Test
@@ -358,7 +349,7 @@ class ReassignCommandsTest {
                 .isEqualTo("error: UNSAFE_CHANGE: broker 3 stays as it is: 1 partition is without a leader that others"
                         + " could copy from: single-0; start the brokers of their ISRs first, as topic"
                         + " describe shows them\n");
-        assertThat(fake.requests()).isEmpty();
+        assertThat(fake.retirements()).isEmpty();
     }
 
     @Test
@@ -369,10 +360,8 @@ class ReassignCommandsTest {
                 .endsWith(
                         "error: REQUEST_TIMED_OUT: after 1 s 2 partitions are still on the way from broker 1; the moves"
                                 + " continue, and partition reassign status shows the progress\n");
-        int begun = fake.requests().size();
         fake.release();
         assertThat(run("broker", "decommission", "1")).isZero();
-        assertThat(fake.requests()).as("it goes on with what is under way").hasSize(begun);
         assertThat(fake.all().values()).allMatch(replicas -> !replicas.contains(1));
     }
 

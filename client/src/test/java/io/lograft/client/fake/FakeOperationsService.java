@@ -8,6 +8,8 @@ import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
 import io.lograft.proto.v1.DescribeSettingsResponse;
+import io.lograft.proto.v1.DescribeTopicSettingsRequest;
+import io.lograft.proto.v1.DescribeTopicSettingsResponse;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListEventsResponse;
 import io.lograft.proto.v1.ListPolicyViolationsRequest;
@@ -52,6 +54,15 @@ final class FakeOperationsService extends OperationsServiceGrpc.OperationsServic
     public void alterBrokerSettings(
             AlterBrokerSettingsRequest request, StreamObserver<AlterBrokerSettingsResponse> client) {
         answer(client, AlterBrokerSettingsResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void describeTopicSettings(
+            DescribeTopicSettingsRequest request, StreamObserver<DescribeTopicSettingsResponse> client) {
+        client.onNext(DescribeTopicSettingsResponse.newBuilder()
+                .addBrokers(DescribeTopicSettingsResponse.Broker.newBuilder().setBrokerId(1))
+                .build());
+        client.onCompleted();
     }
 
     @Override

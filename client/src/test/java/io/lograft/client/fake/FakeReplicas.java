@@ -5,10 +5,15 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.BalanceServiceGrpc;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.BrokerEndpoint;
+import io.lograft.proto.v1.DescribeBalanceRequest;
+import io.lograft.proto.v1.DescribeBalanceResponse;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.DescribeStorageRequest;
+import io.lograft.proto.v1.DescribeStorageResponse;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.DrainBrokerRequest;
@@ -24,7 +29,12 @@ import io.lograft.proto.v1.PartitionTarget;
 import io.lograft.proto.v1.ReassignPartitionsRequest;
 import io.lograft.proto.v1.ReassignPartitionsResponse;
 import io.lograft.proto.v1.ReassignmentResult;
+import io.lograft.proto.v1.RebalanceClusterRequest;
+import io.lograft.proto.v1.RebalanceClusterResponse;
+import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicaState;
+import io.lograft.proto.v1.RetireBrokerRequest;
+import io.lograft.proto.v1.RetireBrokerResponse;
 import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.TopicSummary;
 import io.lograft.wire.GrpcErrors;
@@ -51,7 +61,7 @@ public final class FakeReplicas {
     private final Map<TopicPartition, PartitionDescription.Builder> partitions = new TreeMap<>();
     private final Set<TopicPartition> looked = new LinkedHashSet<>();
     private final List<ReassignPartitionsRequest> requests = new ArrayList<>();
-    private Runnable onDrain = () -> {};
+    private final List<RetireBrokerRequest> retirements = new ArrayList<>();
     private boolean isHeld;
     private int failAfter = Integer.MAX_VALUE;
 
@@ -67,7 +77,10 @@ public final class FakeReplicas {
                                     .setPort(7400))
                             .setIsVoter(id <= 3));
         }
-        return new FakeCluster(1, broker -> List.<BindableService>of(new MetadataApi(), new AdminApi()));
+        return new FakeCluster(
+                1,
+                broker -> List.<BindableService>of(
+                        new MetadataApi(), new AdminApi(), new BalanceApi(), new StorageApi()));
     }
 
     /** A partition whose replicas are all in sync, led by the first. */
@@ -104,9 +117,8 @@ public final class FakeReplicas {
         isHeld = false;
     }
 
-    /** Done just before the next drain. */
-    public synchronized void onDrain(Runnable action) {
-        onDrain = action;
+    public synchronized List<RetireBrokerRequest> retirements() {
+        return List.copyOf(retirements);
     }
 
     /** From the request behind so many on, reassignments fail as a whole. */
@@ -251,6 +263,14 @@ public final class FakeReplicas {
         }
     }
 
+    private static final class StorageApi extends RemoteStorageServiceGrpc.RemoteStorageServiceImplBase {
+        @Override
+        public void describeStorage(DescribeStorageRequest request, StreamObserver<DescribeStorageResponse> out) {
+            out.onNext(DescribeStorageResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+    }
+
     private final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
         @Override
         public void reassignPartitions(
@@ -280,11 +300,58 @@ public final class FakeReplicas {
         @Override
         public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> out) {
             synchronized (FakeReplicas.this) {
-                onDrain.run();
-                onDrain = () -> {};
                 brokers.get(request.getBrokerId()).setDraining(true);
             }
             out.onNext(DrainBrokerResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+    }
+
+    /** Moves each replica of a retiring broker to the first live broker that lacks one. */
+    private final class BalanceApi extends BalanceServiceGrpc.BalanceServiceImplBase {
+        @Override
+        public void retireBroker(RetireBrokerRequest request, StreamObserver<RetireBrokerResponse> out) {
+            synchronized (FakeReplicas.this) {
+                retirements.add(request);
+                partitions.forEach((name, partition) -> {
+                    if (!partition.hasReassignment()
+                            && partition.getReplicasList().contains(request.getBrokerId())) {
+                        begin(targetWithout(request.getBrokerId(), name), request.getThrottleBytesPerSecond());
+                    }
+                });
+            }
+            out.onNext(RetireBrokerResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+
+        private PartitionTarget targetWithout(int retiring, TopicPartition name) {
+            List<Integer> replicas = new ArrayList<>(partitions.get(name).getReplicasList());
+            int successor = brokers.keySet().stream()
+                    .filter(id -> !brokers.get(id).getFenced() && !replicas.contains(id))
+                    .findFirst()
+                    .orElseThrow();
+            replicas.set(replicas.indexOf(retiring), successor);
+            return PartitionTarget.newBuilder()
+                    .setTopic(name.topic())
+                    .setPartition(name.partition())
+                    .addAllReplicas(replicas)
+                    .build();
+        }
+
+        @Override
+        public void rebalanceCluster(RebalanceClusterRequest request, StreamObserver<RebalanceClusterResponse> out) {
+            out.onNext(RebalanceClusterResponse.getDefaultInstance());
+            out.onCompleted();
+        }
+
+        @Override
+        public void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceResponse> out) {
+            DescribeBalanceResponse.Builder answer = DescribeBalanceResponse.newBuilder();
+            retirements()
+                    .forEach(order -> answer.addBrokersBuilder()
+                            .setBrokerId(order.getBrokerId())
+                            .setIsRetiring(true));
+            out.onNext(answer.build());
             out.onCompleted();
         }
     }

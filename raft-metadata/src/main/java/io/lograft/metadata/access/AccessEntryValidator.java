@@ -20,7 +20,6 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.ShellCommand;
@@ -52,10 +51,9 @@ public final class AccessEntryValidator {
      * Returns why a client may not add this entry, or empty if it may. An ALLOW ACL needs only a valid host: if it
      * matches nothing it grants nothing, and Kafka tools do add such ACLs.
      */
-    public static Optional<Failure> refusal(AccessEntry entry, int metadataVersion) {
+    public static Optional<Failure> refusal(AccessEntry entry) {
         Optional<String> fault = entry instanceof AccessRule rule && !rule.isDeny() ? grantFault(rule) : fault(entry);
-        return fault.map(why -> new Failure(ErrorCode.INVALID_REQUEST, sentence(entry, why)))
-                .or(() -> refusalBeforeUpgrade(entry, metadataVersion));
+        return fault.map(why -> new Failure(ErrorCode.INVALID_REQUEST, sentence(entry, why)));
     }
 
     /** Returns why a cluster cannot have so many entries, or empty if it can. */
@@ -65,28 +63,6 @@ public final class AccessEntryValidator {
                         "a cluster has at most " + ENTRIES_MAX
                                 + " ACLs, passwords, role members, blocked users and quotas; use prefixes and roles to need fewer")
                 .map(why -> new Failure(ErrorCode.POLICY_VIOLATION, why));
-    }
-
-    /** Refuses a subnet or a group while the cluster may have, or go back to, a broker that would ignore it. */
-    public static Optional<Failure> refusalBeforeUpgrade(AccessEntry entry, int metadataVersion) {
-        return switch (entry) {
-            case AccessRule rule
-            when rule.host().contains("/") && hostFault(rule.host()).isEmpty() ->
-                refusalWithout(Feature.SUBNET_ACLS, "the subnet in \"" + entry + "\"", metadataVersion);
-            case RoleMember member
-            when member.group().isPresent() ->
-                refusalWithout(Feature.TOKEN_GROUPS, "the group in \"" + entry + "\"", metadataVersion);
-            default -> Optional.empty();
-        };
-    }
-
-    private static Optional<Failure> refusalWithout(Feature feature, String what, int metadataVersion) {
-        return feature.isSupportedAt(metadataVersion)
-                ? Optional.empty()
-                : Optional.of(new Failure(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        what + " needs metadata version " + feature.version() + ", and this cluster has "
-                                + metadataVersion + "; upgrade all brokers, and run: lograft metadata upgrade"));
     }
 
     /** One sentence for each entry that can never match, with the reason. */

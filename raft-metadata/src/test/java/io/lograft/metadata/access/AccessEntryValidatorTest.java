@@ -9,8 +9,6 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.List;
@@ -69,8 +67,7 @@ class AccessEntryValidatorTest {
             String principal, Operation operation, Resource.Type type, String name, boolean isPrefix, String why) {
         AccessRule allowing = new AccessRule(principal, "*", operation, new Resource(type, name), isPrefix, false);
         assertRefusedAndReported(allowing.denying(), why);
-        assertThat(AccessEntryValidator.refusal(allowing, MetadataVersion.LATEST))
-                .isEmpty();
+        assertThat(AccessEntryValidator.refusal(allowing)).isEmpty();
     }
 
     @ParameterizedTest
@@ -83,7 +80,7 @@ class AccessEntryValidatorTest {
     })
     void otherDenialsPass(String who, String resources) {
         assertThat(AccessEntryValidator.refusal(
-                        AccessRule.allow(who, Operation.ALL, resources).denying(), MetadataVersion.LATEST))
+                        AccessRule.allow(who, Operation.ALL, resources).denying()))
                 .isEmpty();
     }
 
@@ -100,24 +97,14 @@ class AccessEntryValidatorTest {
     }
 
     @Test
-    void aSubnetWaitsUntilEveryBrokerMatchesIt() {
-        int before = Feature.SUBNET_ACLS.version() - 1;
-        assertThat(AccessEntryValidator.refusal(READ.from("10.0.0.1/32"), before)
-                        .map(Failure::code))
-                .contains(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(AccessEntryValidator.refusal(READ.from("10.0.0.1"), before)).isEmpty();
-        assertThat(AccessEntryValidator.refusal(READ.from("10.0.0.1/32"), before + 1))
-                .isEmpty();
+    void aSubnetIsAValidHost() {
+        assertThat(AccessEntryValidator.refusal(READ.from("10.0.0.1/32"))).isEmpty();
     }
 
     @Test
-    void aGroupIsOnlyTheMemberOfARoleAndWaitsUntilEveryBrokerKnowsGroups() {
-        RoleMember member = RoleMember.ofGroup("billing", "/billing");
-        int version = Feature.TOKEN_GROUPS.version();
-
-        assertThat(AccessEntryValidator.refusal(member, version - 1).map(Failure::code))
-                .contains(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(AccessEntryValidator.refusal(member, version)).isEmpty();
+    void aGroupIsOnlyTheMemberOfARole() {
+        assertThat(AccessEntryValidator.refusal(RoleMember.ofGroup("billing", "/billing")))
+                .isEmpty();
         assertRefusedAndReported(RoleMember.ofGroup("billing", ""), "one group");
         assertRefusedAndReported(RoleMember.ofGroup("billing", "*"), "one group");
         assertRefusedAndReported(AccessRule.allow("Group:/billing", Operation.READ, "orders"), "role add");
@@ -130,8 +117,7 @@ class AccessEntryValidatorTest {
     }
 
     private static void assertRefusedAndReported(AccessEntry entry, String why) {
-        Failure refusal =
-                AccessEntryValidator.refusal(entry, MetadataVersion.LATEST).orElseThrow();
+        Failure refusal = AccessEntryValidator.refusal(entry).orElseThrow();
         assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(refusal.message()).contains(why);
         assertThat(AccessEntryValidator.neverMatching(List.of(READ, entry))).containsExactly(refusal.message());

@@ -347,7 +347,7 @@ public final class BrokerNode implements AutoCloseable {
     /** Starts the timers with which the listeners follow the broker's registration and readiness. */
     private void followReadiness() {
         EventLoop loop = member.loop();
-        kafka.keepAnnounced(loop, member.peers());
+        kafka.keepAnnounced(loop);
         kafka.disconnectClientsWhile(member.readiness()::isCutOff, loop);
         loop.scheduleEvery(
                 BlockedThreadSocketCloser.TICK_INTERVAL_MS,
@@ -422,7 +422,6 @@ public final class BrokerNode implements AutoCloseable {
                     @Override
                     public ProbeResponse identity() {
                         return session.identity()
-                                .addAllKafkaAddresses(kafka.endpoints())
                                 .setProtection(security.protection())
                                 .build();
                     }

@@ -2,7 +2,6 @@ package io.lograft.broker.app;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
@@ -32,9 +31,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the settings that other brokers must know, such as the rack and the {@link DurabilityDefaults}, from this broker's configuration into the
  * metadata. Owned by: metadata loop.
- *
- * <p>These values are not part of the broker's registration. A broker registers before it knows what the voters
- * understand, and older voters would drop a new field.
  */
 final class BrokerSettingsAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSettingsAnnouncer.class);
@@ -96,19 +92,10 @@ final class BrokerSettingsAnnouncer {
         SortedSet<String> removed = new TreeSet<>();
         for (Setting<?> setting : ANNOUNCED) {
             String value = wanted.get(setting.key());
-            Feature feature = setting.isNewInMetadata() ? Feature.EXTENDED_SETTINGS : Feature.RACKS_AND_LOGGING;
             if (value.equals(stored.getOrDefault(setting.key(), ""))) {
                 continue;
             }
-            if (!image.supports(feature)) {
-                // A new cluster has no topics yet, and raises its version by itself.
-                if (image.topicCount() > 0 && warned.add(setting.key())) {
-                    LOG.warn(
-                            "other brokers do not know of {}={} until you run: lograft metadata upgrade",
-                            setting.key(),
-                            value);
-                }
-            } else if (value.isEmpty()) {
+            if (value.isEmpty()) {
                 removed.add(setting.key());
             } else {
                 set.put(setting.key(), value);
@@ -119,7 +106,7 @@ final class BrokerSettingsAnnouncer {
                 Integer.toString(topics.inFile().minInsyncReplicas()),
                 DurabilityDefaults.fileKey(TopicSettingTable.FLUSH_MODE),
                 DurabilityDefaults.text(topics.fileFlushMode(image)));
-        if (image.supports(Feature.SETTING_LAYERS) && !stored.entrySet().containsAll(topicDefaults.entrySet())) {
+        if (!stored.entrySet().containsAll(topicDefaults.entrySet())) {
             set.putAll(topicDefaults);
         } else {
             for (String sentence : DurabilityDefaults.ignoredFileValues(image, self)) {

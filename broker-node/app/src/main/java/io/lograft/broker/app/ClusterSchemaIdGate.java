@@ -43,10 +43,8 @@ record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) imp
         if (!image.areSchemaIdsPaused()) {
             return;
         }
-        if (image.supports(Feature.OFFSET_JUMPS)) {
-            var unused = store.change(SchemaIdJump.after(
-                    store.current(), image.dueSchemaIdJumps().orElseThrow(), Clock.SYSTEM.wallMs())::decide);
-        }
+        var unused = store.change(SchemaIdJump.after(
+                store.current(), image.dueSchemaIdJumps().orElseThrow(), Clock.SYSTEM.wallMs())::decide);
         MetadataCommandReply reply = session.submit(endOfPause(image)).join();
         if (!reply.isOk()) {
             throw SchemaRegistryErrorCode.STORE.because("the ids are still paused: " + reply.message());

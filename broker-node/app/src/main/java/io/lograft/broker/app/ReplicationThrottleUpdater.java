@@ -5,7 +5,6 @@ import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.replica.transport.CatchUpRateAdjuster;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.function.Function;
 
@@ -37,7 +36,7 @@ final class ReplicationThrottleUpdater {
     void start() {
         metrics.register(Metric.COPY_RATE, rates::share);
         member.session().addListener((before, now, records) -> {
-            if (before.metadataVersion() != now.metadataVersion()) {
+            if (before.index() == 0) {
                 limit(now);
             }
         });
@@ -51,11 +50,7 @@ final class ReplicationThrottleUpdater {
         limit(member.session().image());
     }
 
-    /** A cluster that is not upgraded yet copies as fast as it did, since its operator cannot change the rate. */
     private void limit(ClusterImage image) {
-        long rate = !image.supports(Feature.COPY_THROTTLE)
-                ? 0
-                : settings.apply(image).copyBytesPerSecond();
-        rates.limit(rate);
+        rates.limit(settings.apply(image).copyBytesPerSecond());
     }
 }

@@ -3,7 +3,6 @@ package io.lograft.broker.balance;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +37,6 @@ public final class BalancePlanner {
                 new PlannerInput(image, OF_A_COMMAND, new BalancerObservations(0), 0),
                 PlannedClusterLayout.MoveLimit.ALL_AT_ONCE);
         return new Plan(layout.moves(), layout.blocked());
-    }
-
-    /** Plans a rebalance for a cluster whose controller cannot do that, from what its brokers have told a client. */
-    public static List<PlannedMove> rebalance(ClusterImage image, Map<BrokerId, BrokerLoadReport> reports) {
-        BalancerObservations memory = new BalancerObservations(0);
-        reports.forEach((broker, report) -> memory.reported(broker, report, 0));
-        return rebalance(new PlannerInput(image, OF_A_COMMAND, memory, 0), 0);
     }
 
     /** All moves that spread replicas over the racks, and even out bytes, traffic, replicas and then leaders. */

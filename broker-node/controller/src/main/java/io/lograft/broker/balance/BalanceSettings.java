@@ -1,6 +1,5 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.image.BrokerImage;
@@ -37,14 +36,14 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
         }
     }
 
-    /** Reads the settings. The default mode, and whether healing is possible, depend on the cluster. */
+    /** Reads the settings. The default mode depends on the cluster. */
     public static BalanceSettings of(BrokerSettings settings) {
         ClusterImage image = settings.image();
         Mode mode = settings.find(BalanceSettingTable.MODE)
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);
         return new BalanceSettings(
-                mode.heals() && !image.supports(Feature.HEALING) ? Mode.ADVISE : mode,
+                mode,
                 settings.get(BalanceSettingTable.DEAD_AFTER).toMillis(),
                 settings.get(BalanceSettingTable.DISK_PERCENT),
                 settings.get(BalanceSettingTable.COPY_RATE));

@@ -1,6 +1,5 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.model.BrokerId;
@@ -91,9 +90,6 @@ public record BalanceStatus(
                 .forEach(partition -> moves.putIfAbsent(partition.id(), Move.of(partition, settings, true))));
         List<String> notes = new ArrayList<>(layout.notes());
         fullDisksNote(layout).ifPresent(notes::add);
-        if (!layout.input().image().supports(Feature.HEALING)) {
-            notes.add("the cluster can heal once you have run lograft metadata upgrade");
-        }
         voterFailure.ifPresent(failure -> notes.add("a vote cannot be handed over yet: " + failure));
         return new BalanceStatus(
                 settings,

@@ -1,6 +1,5 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.image.BrokerImage;
@@ -59,15 +58,13 @@ public final class ClusterBalancer {
                         input.withMode(BalanceSettings.Mode.HEAL), PlannedClusterLayout.MoveLimit.LIMITED))
                 : Optional.empty();
         List<BalanceEffect> effects = new ArrayList<>();
-        if (image.supports(Feature.HEALING)) {
-            layout.brokers().forEach(broker -> observe(layout, broker.image()).ifPresent(effects::add));
-            commands(layout.moves()).forEach(command -> effects.add(new BalanceEffect.Submit(command)));
-            effects.addAll(layout.diskMoves());
-            effects.addAll(votes.next(input, voters));
-            layout.brokers()
-                    .forEach(broker -> BrokerRetirementSteps.next(image, broker.image(), broker.heldCount(), voters)
-                            .ifPresent(effects::add));
-        }
+        layout.brokers().forEach(broker -> observe(layout, broker.image()).ifPresent(effects::add));
+        commands(layout.moves()).forEach(command -> effects.add(new BalanceEffect.Submit(command)));
+        effects.addAll(layout.diskMoves());
+        effects.addAll(votes.next(input, voters));
+        layout.brokers()
+                .forEach(broker -> BrokerRetirementSteps.next(image, broker.image(), broker.heldCount(), voters)
+                        .ifPresent(effects::add));
         layout.partitions().stream()
                 .filter(partition -> partition.isMoving() || partition.isChanged())
                 .forEach(partition -> memory.moved(partition.id(), nowMs));

@@ -1,6 +1,5 @@
 package io.lograft.broker.balance;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.BrokerImage;
@@ -48,7 +47,7 @@ final class DeadVoterReplacementPlanner {
     }
 
     private static boolean isOn(PlannerInput input) {
-        return input.settings().mode().heals() && input.image().supports(Feature.LENT_VOTES);
+        return input.settings().mode().heals();
     }
 
     List<BalanceEffect> next(PlannerInput input, List<BrokerId> voters) {

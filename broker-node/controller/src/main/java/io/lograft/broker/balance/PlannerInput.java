@@ -1,7 +1,6 @@
 package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -39,9 +38,6 @@ record PlannerInput(ClusterImage image, BalanceSettings settings, BalancerObserv
     /** Since when a fenced broker has been down. Only the metadata know whether it was live between two rounds. */
     long downSinceMs(BrokerImage broker) {
         long storedMs = broker.healing().observed().downSinceMs();
-        if (!image.supports(Feature.HEALING)) {
-            return memory.unchangedSinceMs(broker.id());
-        }
         return storedMs > 0 ? storedMs : nowMs;
     }
 

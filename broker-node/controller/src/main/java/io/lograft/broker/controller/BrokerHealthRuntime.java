@@ -5,7 +5,6 @@ import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
@@ -54,7 +53,7 @@ final class BrokerHealthRuntime {
     void start(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, SickBrokerDetectionSettings> settings) {
         loop.scheduleEvery(BrokerHealthEvaluator.ROUND_MS, () -> {
             ClusterImage image = controller.image();
-            if (controller.isController() && image.supports(Feature.BROKER_HEALTH)) {
+            if (controller.isController()) {
                 image.broker(self).ifPresent(own -> report(own.ref(), ownVitals.get()));
                 carryOut(evaluator.evaluate(
                         image,
@@ -85,8 +84,7 @@ final class BrokerHealthRuntime {
         List<BrokerId> unreachable =
                 message.getUnreachableList().stream().map(BrokerId::new).toList();
         BrokerHealthSample.OfThreads threads = new BrokerHealthSample.OfThreads(
-                // A broker of version 0.5.0 reports only the second.
-                Math.max(message.getLoopStandstillMs(), message.getStalledLoopMs()),
+                message.getLoopStandstillMs(),
                 message.getStalledLoopMs(),
                 message.getLateLoopMs(),
                 message.getPausedMs(),

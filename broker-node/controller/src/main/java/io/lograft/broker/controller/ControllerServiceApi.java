@@ -8,7 +8,6 @@ import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataFormatException;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.ratis.VoterSet;
@@ -196,17 +195,12 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         });
     }
 
-    /**
-     * Executes a command. Some need what only the controller knows: the versions of all brokers, or whether voters
-     * accept a timestamp.
-     */
+    /** Executes a command. Some need what only the controller knows: the versions of all brokers, or the time. */
     private CompletableFuture<MetadataCommandReply> carryOut(MetadataCommand command, MetadataQuorumAccess quorum) {
-        long timeMs =
-                quorum.image().supports(Feature.TOPIC_GROWTH) ? loop.clock().wallMs() : 0;
         return switch (command) {
             case MetadataCommand.RaiseMetadataVersion raise ->
                 CompletableFuture.completedFuture(raise.version()).thenComposeAsync(runtime::upgrade, loop);
-            default -> quorum.submit(withTime(command, timeMs));
+            default -> quorum.submit(withTime(command, loop.clock().wallMs()));
         };
     }
 

@@ -58,8 +58,10 @@ final class MetadataConflictMonitor {
                     new MetadataConflictTracker.LogsReport(
                             logs.getUnconfirmedIndex(), logs.getHasNewerMetadata(), logs.getHasUnknownLogs()));
         }
-        Optional<MetadataCommand> change =
-                tracker.next(controller.image(), controller.voters(), controller.knownVersions());
+        Optional<MetadataCommand> change = tracker.next(
+                controller.image(),
+                controller.voters(),
+                controller.knownVersions().keySet());
         publish(tracker.conflicts());
         change.filter(due -> !isSubmitting).ifPresent(this::submit);
         if (change.isEmpty() && !hasResigned && tracker.isOutvoted(controller.voters())) {

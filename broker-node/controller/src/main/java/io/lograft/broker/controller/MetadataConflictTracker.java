@@ -1,6 +1,5 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.MetadataBackupRestorer;
@@ -57,39 +56,37 @@ final class MetadataConflictTracker {
     /**
      * Returns the change of settings that is due, if any.
      *
-     * @param versions the last metadata version that each broker with a session knows
+     * @param withSession the brokers that have a session
      */
-    Optional<MetadataCommand> next(ClusterImage image, List<BrokerId> voters, Map<BrokerId, Integer> versions) {
+    Optional<MetadataCommand> next(ClusterImage image, List<BrokerId> voters, Set<BrokerId> withSession) {
         differing.retainAll(voters);
         Optional<Long> unconfirmedIndex = MetadataRevision.unconfirmedIn(image).map(MetadataRevision::index);
         reports.values().removeIf(report -> !unconfirmedIndex.equals(Optional.of(report.unconfirmedIndex())));
         boolean hasSetting = image.settings(SettingsOwner.ALL_BROKERS).containsKey(UNCONFIRMED);
         boolean isContradicted =
                 reports.values().stream().anyMatch(report -> report.hasNewerMetadata() || report.hasUnknownLogs());
-        if (isContradicted && !MetadataRevision.isOutdated(image) && image.supports(Feature.UNCONFIRMED_METADATA)) {
+        if (isContradicted && !MetadataRevision.isOutdated(image)) {
             // The next controller must know it too, even if that broker is down.
             return Optional.of(change(
                     Map.of(UNCONFIRMED, MetadataRevision.of(image).asOutdated().get(UNCONFIRMED)), Set.of()));
         }
-        if (hasSetting && (!image.isUnconfirmed() || (!isContradicted && isConfirmed(image, versions)))) {
+        if (hasSetting && (!image.isUnconfirmed() || (!isContradicted && isConfirmed(image, withSession)))) {
             return Optional.of(change(Map.of(), Set.of(UNCONFIRMED)));
         }
-        if (!differing.isEmpty() && !image.areDeletionsPaused() && image.supports(Feature.PAUSED_DELETIONS)) {
+        if (!differing.isEmpty() && !image.areDeletionsPaused()) {
             return Optional.of(change(Map.of(RetentionSettingTable.DELETIONS_PAUSED.key(), "true"), Set.of()));
         }
         return Optional.empty();
     }
 
-    /** A broker that is down is waited for until the operator resumes the cluster without it. An older one never reports. */
-    private boolean isConfirmed(ClusterImage image, Map<BrokerId, Integer> versions) {
+    /** A broker that is down is waited for until the operator resumes the cluster without it. */
+    private boolean isConfirmed(ClusterImage image, Set<BrokerId> withSession) {
         boolean isResumed = MetadataBackupRestorer.isResumed(image);
-        return !versions.isEmpty()
+        return !withSession.isEmpty()
                 && !MetadataRevision.isOutdated(image)
                 && image.brokers().keySet().stream()
                         .filter(broker -> !reports.containsKey(broker))
-                        .allMatch(broker -> versions.containsKey(broker)
-                                ? !Feature.UNCONFIRMED_METADATA.isSupportedAt(versions.get(broker))
-                                : isResumed);
+                        .allMatch(broker -> isResumed && !withSession.contains(broker));
     }
 
     private static MetadataCommand change(Map<String, String> set, Set<String> remove) {

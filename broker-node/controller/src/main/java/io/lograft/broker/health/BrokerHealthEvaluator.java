@@ -2,7 +2,6 @@ package io.lograft.broker.health;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.HealthVerdict.Stage;
 import io.lograft.metadata.command.MetadataCommand;
@@ -81,9 +80,6 @@ public final class BrokerHealthEvaluator {
             BrokerImage broker = image.brokers().get(id);
             Map<DirectoryId, BrokerSymptom> symptoms = new TreeMap<>(slowness.symptoms(broker));
             symptoms.putAll(stalls.symptoms(id));
-            if (!image.supports(Feature.SLOW_BROKERS)) {
-                symptoms.values().removeIf(symptom -> symptom.kind() == HealthVerdict.Kind.SLOW_BROKER);
-            }
             List<HealthVerdict> verdicts = verdicts(broker, symptoms, round);
             if (!verdicts.equals(broker.verdicts())) {
                 changes.add(new MetadataCommand.JudgeBroker(broker.ref(), verdicts));

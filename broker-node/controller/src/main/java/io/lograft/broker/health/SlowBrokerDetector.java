@@ -1,7 +1,6 @@
 package io.lograft.broker.health;
 
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
@@ -25,9 +24,6 @@ final class SlowBrokerDetector {
     private final SlownessCauseFinder causes;
     private final Map<BrokerId, Long> waitsMs = new TreeMap<>();
 
-    /** Brokers of version 0.5.0 report none. Until they are gone, a verdict on a disk lasts while the disk is slow. */
-    private final boolean doAllLeadersReportWaits;
-
     /** {@code brokers} has the live brokers that may hold replicas, as far as they have reported recently. */
     SlowBrokerDetector(
             ClusterImage image,
@@ -36,7 +32,6 @@ final class SlowBrokerDetector {
             SickBrokerDetectionSettings settings) {
         this.brokers = brokers;
         this.settings = settings;
-        this.doAllLeadersReportWaits = image.supports(Feature.SLOW_BROKERS);
         this.causes = new SlownessCauseFinder(image, controller, brokers, settings);
         brokers.forEach((leader, own) -> addWaits(leader, own.latest().commits()));
     }
@@ -71,9 +66,7 @@ final class SlowBrokerDetector {
             }
         }
         if (waitMs(broker.id()) < (known.isEmpty() ? WAIT_MS_MAX : WAIT_MS_MAX / 2)) {
-            known.keySet()
-                    .removeIf(directory -> doAllLeadersReportWaits || !causes.hasSickDisk(broker.id(), directory));
-            return known;
+            return Map.of();
         }
         Map<DirectoryId, BrokerSymptom> found = new TreeMap<>(causes.of(broker.id()));
         if (found.containsValue(SlownessCauseFinder.UNKNOWN) && !known.isEmpty()) {

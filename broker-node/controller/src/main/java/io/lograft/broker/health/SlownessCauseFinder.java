@@ -94,15 +94,6 @@ final class SlownessCauseFinder {
 
     // ---- disks
 
-    /** Returns true if the directory's disk is slower than those of the other brokers, and load is not the reason. */
-    boolean hasSickDisk(BrokerId broker, DirectoryId directory) {
-        BrokerHealthHistory own = brokers.get(broker);
-        return own.latest().disks().stream()
-                .filter(disk -> disk.id().equals(directory) && isSlow(broker, disk))
-                .anyMatch(disk ->
-                        !isSaturated(broker, disk, own.worstReading(disk).oldestMs()));
-    }
-
     /** The measured times include waits for a processor, so they must be longer where the threads are short of one. */
     private boolean isSlow(BrokerId broker, OfDisk disk) {
         BrokerHealthHistory own = brokers.get(broker);

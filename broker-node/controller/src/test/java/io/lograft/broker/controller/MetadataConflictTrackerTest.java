@@ -6,7 +6,6 @@ import io.lograft.broker.Founding;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataBackupRestorer;
@@ -20,9 +19,8 @@ import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,8 +33,7 @@ final class MetadataConflictTrackerTest {
     private static final BrokerId TWO = new BrokerId(2);
 
     private final MetadataConflictTracker tracker = new MetadataConflictTracker();
-    private final Map<BrokerId, Integer> sessions =
-            new HashMap<>(Map.of(ONE, MetadataVersion.LATEST, TWO, MetadataVersion.LATEST));
+    private final Set<BrokerId> sessions = new HashSet<>(Set.of(ONE, TWO));
     private ClusterImage image = ClusterImage.empty();
 
     @BeforeEach
@@ -108,16 +105,6 @@ final class MetadataConflictTrackerTest {
         report(TWO, false);
 
         assertThat(List.of(image.isUnconfirmed(), image.areDeletionsPaused())).containsExactly(false, true);
-    }
-
-    @Test
-    void aBrokerOfAnEarlierVersionIsNotWaitedFor() {
-        restore();
-        sessions.put(TWO, 8);
-
-        report(ONE, false);
-
-        assertThat(image.isUnconfirmed()).isFalse();
     }
 
     @Test

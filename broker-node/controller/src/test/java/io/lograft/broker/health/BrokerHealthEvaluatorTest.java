@@ -9,9 +9,7 @@ import io.lograft.broker.health.BrokerHealthSample.OfLinks;
 import io.lograft.broker.health.BrokerHealthSample.OfThreads;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
@@ -43,12 +41,8 @@ final class BrokerHealthEvaluatorTest {
     private boolean hasResigned;
 
     BrokerHealthEvaluatorTest() {
-        form(MetadataVersion.LATEST);
-    }
-
-    private void form(int metadataVersion) {
         image = ClusterImage.empty();
-        Founding.commands("test", metadataVersion).forEach(this::submit);
+        Founding.commands("test").forEach(this::submit);
         for (int id = 1; id <= 3; id++) {
             submit(new MetadataCommand.RegisterBroker(
                     new BrokerId(id),
@@ -176,27 +170,6 @@ final class BrokerHealthEvaluatorTest {
         threads(1, new OfThreads(30_000, 0, 0, 0, 100, 1_000));
         assertThat(after(250)).containsExactly("1 SLOW_BROKER EXCLUDED");
         assertThat(hasResigned).isTrue();
-    }
-
-    @Test
-    void onlyKindsThatOlderBrokersKnowAreStoredBeforeTheirMetadataVersion() {
-        form(Feature.SLOW_BROKERS.version() - 1);
-        waits(1, 3, 5_000);
-        assertThat(after(1_000)).isEmpty();
-        disk(3, 0, 200, 0);
-        assertThat(after(250)).containsExactly("3 SLOW_DISK EXCLUDED");
-    }
-
-    @Test
-    void aSlowDiskStaysExcludedWhileOlderLeadersMayReportNoWaits() {
-        form(Feature.SLOW_BROKERS.version() - 1);
-        disk(3, 0, 200, 0);
-        waits(1, 3, 5_000);
-        after(250);
-        commits(1, IDLE.commits());
-        assertThat(after(60_000)).containsExactly("3 SLOW_DISK EXCLUDED");
-        well(3);
-        assertThat(after(60_000)).isEmpty();
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.usage.ClientConnectionUsageMeter;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -112,7 +111,7 @@ public record Caller(
                 ? authorizer
                         .acls()
                         .producerNames()
-                        .guarding(identity, producerName, metadataVersion())
+                        .guarding(identity, producerName)
                         .flatMap(name -> authorize(Operation.WRITE, name))
                 : Optional.empty();
     }
@@ -134,7 +133,7 @@ public record Caller(
             return authorizer
                     .acls()
                     .producerNames()
-                    .guarding(identity, producerId, metadataVersion())
+                    .guarding(identity, producerId)
                     .flatMap(name -> authorize(Operation.WRITE, name));
         }
         return NamedProducerId.of(producerName) == producerId
@@ -143,20 +142,9 @@ public record Caller(
                         ErrorCode.INVALID_REQUEST, "the batch's producer id is not that of its producer_name"));
     }
 
-    /**
-     * The user under whom the sequences of this caller's named producers are kept. Empty for a caller who is no user,
-     * and while some broker might keep them under the name alone.
-     */
+    /** The user under whom the sequences of this caller's named producers are kept. Empty for a caller who is no user. */
     public Optional<String> producerUser() {
-        return identity.isAnonymous()
-                        || identity.isBroker()
-                        || !Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion())
-                ? Optional.empty()
-                : Optional.of(identity.name());
-    }
-
-    private int metadataVersion() {
-        return authorizer.image().metadataVersion();
+        return identity.isAnonymous() || identity.isBroker() ? Optional.empty() : Optional.of(identity.name());
     }
 
     /**
@@ -164,17 +152,12 @@ public record Caller(
      * describe. Each heartbeat replaces it, so it follows the member's token.
      */
     public String patternReader() {
-        return isSubjectToAcls() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion())
-                ? storedIdentity().text()
-                : "";
+        return isSubjectToAcls() ? storedIdentity().text() : "";
     }
 
     /** Returns the identity to store for later decisions. Of its groups it keeps those that have a role. */
     public CallerIdentity storedIdentity() {
-        return identity.with(
-                Feature.TOKEN_GROUPS.isSupportedAt(metadataVersion())
-                        ? identity.groups().only(authorizer.acls().roles()::hasAnyRole)
-                        : TokenGroups.NONE);
+        return identity.with(identity.groups().only(authorizer.acls().roles()::hasAnyRole));
     }
 
     /** Returns the quota that applies, or empty if there is no limit. */

@@ -70,7 +70,7 @@ public record CallerIdentity(
 
     /** Encodes the fields that authorization depends on as ASCII. To store them, use {@link Caller#storedIdentity}. */
     public String text() {
-        // A ticket has the permissions of a token, and brokers of version 0.3.0 know only TOKEN.
+        // A ticket has the permissions of a token.
         return (proof == Proof.TICKET ? Proof.TOKEN : proof) + " " + host + " "
                 + URLEncoder.encode(name, StandardCharsets.UTF_8) + (groups.isEmpty() ? "" : "," + groups.text());
     }

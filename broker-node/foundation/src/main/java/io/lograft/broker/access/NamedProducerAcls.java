@@ -4,7 +4,6 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.metadata.command.Feature;
 import io.lograft.record.NamedProducerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,8 +20,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>If an ACL has the exact name, all users need permission.
  *   <li>If a deny ACL matches by prefix or {@code *}, the users to whom that ACL applies need permission.
- *   <li>If an allow ACL matches by prefix or {@code *}, all users need permission. This rule applies only with
- *       {@link Feature#PRODUCER_NAMES_BY_USER}, since running producers may lack an ACL that they did not need before.
+ *   <li>If an allow ACL matches by prefix or {@code *}, all users need permission.
  * </ul>
  *
  * <p>Immutable and pure.
@@ -52,42 +50,35 @@ public final class NamedProducerAcls {
     }
 
     /** Returns the resource to authorize, or empty if the name is free for this user. */
-    public Optional<Resource> guarding(CallerIdentity who, String name, int metadataVersion) {
+    public Optional<Resource> guarding(CallerIdentity who, String name) {
         Resource resource = Resource.transactionalId(name);
         boolean isGuarded = literalNames.containsKey(NamedProducerId.of(name))
                 || acls.rulesAbout(resource)
                         .filter(NamedProducerAcls::isStoredAndAboutWriting)
-                        .anyMatch(rule -> rule.isDeny()
-                                ? isFor(rule, who)
-                                : Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion));
+                        .anyMatch(rule -> !rule.isDeny() || isFor(rule, who));
         return isGuarded ? Optional.of(resource) : Optional.empty();
     }
 
     /**
-     * Returns the resource to authorize for a batch that has only the hash of its producer's name, as sent by SDKs up
-     * to 0.2.0.
+     * Returns the resource to authorize for a batch that comes without its producer's name, and so has only its hash.
      *
      * <p>Prefixes cannot be matched against a hash. A user with a denied prefix is rejected, because the name might
      * begin with it. A user with an allowed prefix passes: sequences are kept by user, so another name would harm no
      * other user.
      */
-    Optional<Resource> guarding(CallerIdentity who, long producerId, int metadataVersion) {
+    Optional<Resource> guarding(CallerIdentity who, long producerId) {
         Resource known = literalNames.get(producerId);
         if (known != null) {
             return Optional.of(known);
         }
         List<AccessRule> own =
                 patterns.stream().filter(rule -> isFor(rule, who)).toList();
-        Optional<AccessRule> denial = own.stream()
-                .filter(rule -> rule.isDeny()
-                        && (!rule.isPrefix() || Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)))
-                .findFirst();
+        Optional<AccessRule> denial = own.stream().filter(AccessRule::isDeny).findFirst();
         if (denial.isPresent()) {
             return Optional.of(Resource.transactionalId(
                     denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
         }
-        boolean isEveryNameGuarded = Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)
-                && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
+        boolean isEveryNameGuarded = patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
         return isEveryNameGuarded && own.isEmpty() ? Optional.of(ANY_NAME) : Optional.empty();
     }
 

@@ -55,7 +55,7 @@ public enum OverloadLimitName {
         return label;
     }
 
-    /** Returns the failure for a refusal by this limit. Clients up to 0.5.0 look for the end of its message. */
+    /** Returns the failure for a refusal by this limit. The manual shows the end of its message. */
     public Failure failure(String why) {
         return new Failure(ErrorCode.BUSY, why + " (limit " + label + ")").withLimit(label);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Writes and reads the gRPC headers with which a broker calls on behalf of a user. The groups of the user's token have a
- * header of their own, which an older broker ignores during a rolling upgrade.
+ * header of their own.
  */
 public final class OnBehalfHeaders {
     private OnBehalfHeaders() {}

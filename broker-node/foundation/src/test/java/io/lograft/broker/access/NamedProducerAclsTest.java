@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
@@ -69,16 +68,6 @@ class NamedProducerAclsTest {
                         .authorizeProducer(batchOf("pay-1"), "other")
                         .map(Failure::code))
                 .contains(ErrorCode.INVALID_REQUEST);
-    }
-
-    @Test
-    void beforeTheMetadataUpgradeOnlyDenialsStopARunningProducer() {
-        access.useVersion(Feature.ACCESS_CONTROL.version());
-        access.put(write("alice", "*"), write("bob", "*").denying());
-
-        assertThat(allowed("pay-1")).containsExactly("admin", "alice", "carol");
-        assertThat(allowedByHash("pay-1")).containsExactly("admin", "alice", "carol");
-        assertThat(access.caller("alice", "").producerUser()).isEmpty();
     }
 
     private static AccessRule write(String user, String names) {

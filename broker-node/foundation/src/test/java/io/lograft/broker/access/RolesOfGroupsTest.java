@@ -8,7 +8,6 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.access.RoleMember;
-import io.lograft.metadata.command.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -104,14 +103,11 @@ class RolesOfGroupsTest {
     }
 
     @Test
-    void onlyGroupsWithARoleAreStoredAndOnlyOnceEveryBrokerReadsThem() {
+    void onlyGroupsWithARoleAreStored() {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put(RoleMember.ofGroup("billing", "a, ü+%"));
         Caller caller = caller(access, withToken("alice,b", "a, ü+%", "/sales"));
 
-        access.useVersion(Feature.TOKEN_GROUPS.version() - 1);
-        assertThat(CallerIdentity.parse(caller.patternReader())).isEqualTo(withToken("alice,b"));
-        access.useVersion(Feature.TOKEN_GROUPS.version());
         assertThat(CallerIdentity.parse(caller.patternReader())).isEqualTo(withToken("alice,b", "a, ü+%"));
     }
 

@@ -82,15 +82,11 @@ final class FormatDocumentTest {
         assertThat(shown.get(7)).isEqualTo(Files.readString(root.toPath().resolve("meta.properties")));
         assertThat(Dumps.verify(root).problems()).isZero();
 
-        try (LogDirectory converted = LogDirectory.open(NioFileStore.createAt(root.getPath()), "boot-1")) {
-            converted.allowInventoryFile();
-            converted.writeCheckpoints(Map.of());
-        }
+        LogDirectory again = LogDirectory.open(NioFileStore.createAt(root.getPath()), "boot-1");
+        again.beginWriting();
+        again.closeCleanly();
         assertThat(blocks("inventory.md", "## Example"))
-                .containsExactly(
-                        Files.readString(root.toPath().resolve("log-inventory")),
-                        Files.readString(root.toPath().resolve("meta.properties")));
-        assertThat(Dumps.verify(root).problems()).isZero();
+                .containsExactly(Files.readString(root.toPath().resolve("log-inventory")));
         Files.writeString(root.toPath().resolve("log-inventory-copy"), "0\n0\n");
         assertThat(Dumps.verify(root).problems()).isOne();
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * deletion until the log directory's checkpoint has the new log start. Without it, recovery could not tell retention
  * from lost files, and a log start that it guessed would spread to the intact replicas.
  *
- * <p>The file has no content, so that retention can free a full disk. Older versions delete it as a leftover.
+ * <p>The file has no content, so that retention can free a full disk.
  */
 final class FirstSegmentMark {
     static final String SUFFIX = ".log-start.tmp";

@@ -165,7 +165,7 @@ record PartitionFiles(FileStore store, String directory) {
         return name.endsWith(SWAP_SUFFIX) || name.endsWith(START_OVER_SUFFIX) || (isLeftover(name) && !isMark(name));
     }
 
-    /** These marks are named like leftovers, so that older versions delete them. */
+    /** These marks are named like leftovers, but must stay. */
     private static boolean isMark(String name) {
         return name.endsWith(FirstSegmentMark.SUFFIX) || name.endsWith(EpochMarkFiles.SUFFIX);
     }

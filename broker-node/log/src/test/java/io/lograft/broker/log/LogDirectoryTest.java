@@ -221,19 +221,26 @@ final class LogDirectoryTest {
                 directory.renamePartition(A, sealed);
             }
             disk.crash(Loss.ALL, 0);
-            assertThat(CheckpointFile.read(disk, "recovery-point-offset-checkpoint"))
-                    .contains(List.of("sealed 3 7"));
+            assertThat(LogDirectory.open(disk, "boot")
+                            .find(sealed)
+                            .orElseThrow()
+                            .offsets()
+                            .recoveryPoint())
+                    .isEqualTo(7);
         }
     }
 
-    /** Version 0.6.0 looks for a copy's checkpoint under its topic id, and versions before 0.5.0 under its name. */
+    /** Version 0.6.0 has a copy's checkpoint under its topic id, and versions before 0.5.0 under its name. */
     @Test
-    void aCopyIsCheckpointedWhereOlderVersionsLookForIt() throws IOException {
-        LogDirectory directory = opened();
+    void aCopyKeepsTheCheckpointThatAnOlderVersionHasWritten() throws IOException {
         store.createDirectory(LogFolder.ofCopy(A, ID).name());
-        directory.addCopy(A, ID, new ReplicaCheckpoint(new RecoveryPoint(7, 0), 7, 2));
-        assertThat(CheckpointFile.read(store, "log-start-offset-checkpoint").orElseThrow())
-                .containsExactlyInAnyOrder(ID + "~future 3 2", "a-b 3 2");
+        CheckpointFile.replace(store, "recovery-point-offset-checkpoint", List.of(ID + "~future 3 9", "a-b 3 7"));
+        CheckpointFile.replace(store, "replication-offset-checkpoint", List.of(ID + "~future 3 8", "a-b 3 7"));
+        CheckpointFile.replace(store, "log-start-offset-checkpoint", List.of(ID + "~future 3 2", "a-b 3 1"));
+        try (LogDirectory unconverted = LogDirectory.open(store, "boot")) {
+            assertThat(unconverted.logs(LogFolder.State.COPY).getFirst().offsets())
+                    .isEqualTo(new InventoryEntry.Offsets(9, 8, 2));
+        }
 
         CheckpointFile.replace(store, "log-start-offset-checkpoint", List.of("a-b 3 1"));
         store.crash(Loss.ALL, 0);
@@ -293,7 +300,6 @@ final class LogDirectoryTest {
         LogDirectory directory = opened();
         createWithCheckpoint(directory);
         directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
-        store.crash(Loss.ALL, 0);
         assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 50\ncrc [0-9a-f]{8}\n");
@@ -303,6 +309,7 @@ final class LogDirectoryTest {
         assertThat(AtomicFileIo.read(store, "log-start-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 30\ncrc [0-9a-f]{8}\n");
+        store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
         assertThat(again.highWatermark(A)).isEqualTo(40);
         assertThat(again.highWatermark(new TopicPartition("other", 0))).isZero();

@@ -46,7 +46,6 @@ final class LogHarness {
     private void openDirectory() throws IOException {
         directory = LogDirectory.open(store, BOOT);
         directory.beginWriting();
-        directory.allowInventoryFile();
     }
 
     void open(long nowMs) throws IOException {

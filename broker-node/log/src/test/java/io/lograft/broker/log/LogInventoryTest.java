@@ -2,11 +2,14 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.directory.InventoryStore;
 import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.UnconvertedLogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a converted log directory knows about its logs after damage, a rollback, or on a full disk. */
+/** What a log directory knows about its logs after damage, a conversion, or on a full disk. */
 final class LogInventoryTest {
 
     private static final TopicPartition NAME = LogHarness.NAME;
@@ -45,6 +48,7 @@ final class LogInventoryTest {
 
     @Test
     void noChangedBitOrCutOfTheFileGoesUnnoticed() throws IOException {
+        restart();
         byte[] content = AtomicFileIo.read(disk, InventoryFile.NAME);
         assertThat(InventoryFile.parse(content).map(InventoryFile.Content::entries))
                 .contains(harness.directory.logs(LogFolder.State.IN_USE));
@@ -59,6 +63,7 @@ final class LogInventoryTest {
     @ParameterizedTest
     @ValueSource(strings = {InventoryFile.NAME, InventoryFile.COPY_NAME})
     void aLostFileIsRestoredAndBringsNoDeletedRecordBack(String file) throws IOException {
+        restart();
         byte[] content = AtomicFileIo.read(disk, file);
         disk.delete(file);
         restart();
@@ -133,7 +138,7 @@ final class LogInventoryTest {
     @ParameterizedTest
     @ValueSource(strings = {InventoryFile.NAME, InventoryFile.COPY_NAME})
     void noChangedBitOrCutOfOneFileTakesAnAppendedChange(String file) throws IOException {
-        harness.directory.allowInventoryChanges();
+        restart();
         for (long start = 2; start <= 3; start++) {
             harness.log.advanceLogStart(start);
             harness.checkpoint(3);
@@ -151,10 +156,8 @@ final class LogInventoryTest {
         }
     }
 
-    /** After a restore of older metadata, the cluster may go back to version 0.7.0. */
     @Test
     void aStartLeavesOneBlock() throws IOException {
-        harness.directory.allowInventoryChanges();
         harness.checkpoint(2);
         restart();
         assertThat(new InventoryStore(disk).read().isCompact()).isTrue();
@@ -162,7 +165,48 @@ final class LogInventoryTest {
         assertThat(harness.directory.takeWarnings()).isEmpty();
     }
 
-    /** That can follow a restore of older metadata. */
+    @Test
+    void aConversionKeepsTheCheckpointsAndTheLossesWhereverItIsInterrupted() throws IOException {
+        TopicPartition gone = new TopicPartition("gone", 0);
+        harness.directory
+                .createPartition(gone, new TopicId(2, 2), FlushMode.COMMIT, LogHarness.SMALL)
+                .abandon();
+        harness.directory.requireListed(gone);
+        disk.crash(Loss.NONE, 0);
+        UnconvertedLogDirectory.make(disk);
+        disk.rename(gone.toString(), "elsewhere");
+        disk.syncDirectory("");
+        for (Loss loss : Loss.values()) {
+            boolean isDone = false;
+            for (int step = 1; !isDone; step++) {
+                FaultyFileStore copy = disk.copy();
+                LogDirectory first = LogDirectory.open(copy, "boot");
+                copy.failAt(step, FaultyFileStore.Fault.POWER_CUT);
+                isDone = catchThrowableOfType(IOException.class, first::beginWriting) == null;
+                copy.crash(loss, step);
+                copy.clearFault();
+
+                LogDirectory next = LogDirectory.open(copy, "boot");
+                next.beginWriting();
+                assertThat(InventoryStore.entriesIn(copy).orElseThrow())
+                        .as("step %d, loss %s", step, loss)
+                        .extracting(log -> log.folder().partition(), InventoryEntry::offsets)
+                        .containsExactlyInAnyOrder(
+                                tuple(NAME, new InventoryEntry.Offsets(3, 3, 1)),
+                                tuple(gone, new InventoryEntry.Offsets(0, 0, 0)));
+                assertThat(next.missingLogs()).hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void aDirectoryWithoutAnIdentityKeepsItsInventory() throws IOException {
+        disk.delete("meta.properties");
+        CheckpointFile.replace(disk, "log-start-offset-checkpoint", List.of("orders 0 2"));
+        restart();
+        assertThat(harness.log.logStartOffset()).isOne();
+    }
+
     @Test
     void theInventoryIsIgnoredAfterAnOlderVersionHasUsedTheDirectory() throws IOException {
         AtomicFileIo.replaceText(

@@ -96,7 +96,7 @@ final class RecoveryPrefixTest {
     /** In this life, the power cut brings back the deleted marks of the epochs 0 and 5, but not that of epoch 6. */
     @Test
     void anEpochIsRewrittenAlthoughAPowerCutHasBroughtBackOnlySomeMarks() throws IOException {
-        live(522, Stop.POWER_CUT);
+        live(522, Stop.POWER_CUT, 13);
         assertThat(EpochMarkFiles.among(store.list(FOLDER)))
                 .extracting(EpochStart::epoch)
                 .startsWith(0, 5, 7);
@@ -137,6 +137,10 @@ final class RecoveryPrefixTest {
     // ---- the life
 
     private void live(long seed, Stop stop) throws IOException {
+        live(seed, stop, seed);
+    }
+
+    private void live(long seed, Stop stop, long crashSeed) throws IOException {
         store = new FaultyFileStore();
         random = new Random(seed);
         written.clear();
@@ -153,7 +157,7 @@ final class RecoveryPrefixTest {
             harness.closeCleanly(keptEnd);
             recoveryPoint = keptEnd;
         }
-        store.crash(stop == Stop.POWER_CUT ? FaultyFileStore.Loss.SOME : FaultyFileStore.Loss.NONE, seed);
+        store.crash(stop == Stop.POWER_CUT ? FaultyFileStore.Loss.SOME : FaultyFileStore.Loss.NONE, crashSeed);
         // A power cut may bring back a truncation point that a checkpoint has replaced.
         recoveryPoint = Math.min(
                 recoveryPoint,

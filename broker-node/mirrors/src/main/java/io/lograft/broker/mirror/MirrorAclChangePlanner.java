@@ -11,7 +11,6 @@ import io.lograft.access.StoredPassword;
 import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MirrorChange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -108,8 +107,7 @@ public final class MirrorAclChangePlanner {
     }
 
     private static boolean isAllowed(AccessEntry entry) {
-        return AccessEntryValidator.refusal(entry, MetadataVersion.OLDEST_SERVED)
-                .isEmpty();
+        return AccessEntryValidator.refusal(entry).isEmpty();
     }
 
     /** A role may have denials as well as grants, so joining it can take a right away, and so can leaving it. */

@@ -10,14 +10,8 @@ import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
 import java.util.Optional;
 
-/**
- * Gives the gRPC services this broker's view of the cluster: leaders, broker endpoints and the metadata version.
- * Thread-safe.
- */
+/** Gives the gRPC services this broker's view of the cluster: leaders and broker endpoints. Thread-safe. */
 public interface BrokerClusterView extends PartitionLeaderLookup {
-
-    /** See {@link io.lograft.metadata.command.MetadataVersion}. */
-    int metadataVersion();
 
     /** Returns the endpoint at which clients reach a broker. */
     Optional<BrokerEndpoint> endpoint(BrokerId broker);

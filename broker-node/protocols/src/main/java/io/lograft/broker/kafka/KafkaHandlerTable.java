@@ -67,7 +67,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -81,7 +80,6 @@ public final class KafkaHandlerTable {
     private final ProduceLimits limits;
     private final FetchMemoryLimiter fetchMemory;
     private final BrokerMetrics metrics;
-    private BooleanSupplier areTransactionsAvailable = () -> false;
 
     /**
      * Creates an empty table.
@@ -169,7 +167,6 @@ public final class KafkaHandlerTable {
     }
 
     private void addTransactions(TransactionCoordinatorService transactions, ProducerIdAllocator producerIds) {
-        areTransactionsAvailable = transactions::isAvailable;
         TransactionalProducerHandlers producers = new TransactionalProducerHandlers(cluster, transactions);
         TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, transactions);
         handlers.put(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, producers));
@@ -253,7 +250,7 @@ public final class KafkaHandlerTable {
         Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
         served.addAll(handlers.keySet());
         Map<ApiKeys, KafkaRequestHandler> all = new EnumMap<>(handlers);
-        all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served), areTransactionsAvailable));
+        all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served)));
         return all;
     }
 }

@@ -82,10 +82,7 @@ final class RestRawBodyParser {
         return JSON_TYPE.matcher(mediaType).matches() ? Split.ELEMENTS : Split.NONE;
     }
 
-    /**
-     * With {@code split=lines} a blank line is a record, as in version 0.5.0. Otherwise a request that is repeated
-     * during an upgrade would get other sequence numbers, and lose records as duplicates.
-     */
+    /** With {@code split=lines} a blank line is a record. */
     private static void readLines(
             ByteString body, boolean ignoresBlank, PublishOneRequest shared, RestProduceRecords records) {
         boolean isBinary = NOT_LINES.stream().anyMatch(body::startsWith);

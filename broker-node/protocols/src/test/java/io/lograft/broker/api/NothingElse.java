@@ -1,6 +1,5 @@
 package io.lograft.broker.api;
 
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -9,11 +8,6 @@ import java.util.Optional;
 
 /** Nobody else is in the cluster, and nothing but the replicas that are here. */
 public final class NothingElse implements BrokerClusterView {
-    @Override
-    public int metadataVersion() {
-        return MetadataVersion.LATEST;
-    }
-
     @Override
     public Optional<BrokerEndpoint> endpoint(BrokerId broker) {
         return Optional.empty();

@@ -45,7 +45,7 @@ public interface ClusterTask {
     /** Tracks the metadata at each tick, on every broker. A delay that is counted here survives a change of the owner. */
     default void observe(ClusterImage image) {}
 
-    /** Returns false while no broker may run the task, for example before the metadata version is raised. */
+    /** Returns false while no broker may run the task. */
     default boolean isEnabled(ClusterImage image) {
         return true;
     }

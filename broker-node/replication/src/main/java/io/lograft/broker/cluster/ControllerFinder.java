@@ -168,10 +168,8 @@ final class ControllerFinder {
         }
 
         private void evaluate(ControllerEndpoint requested, FindControllerResponse response) {
-            // Brokers of older versions do not send their id.
-            ControllerEndpoint place = response.hasBrokerId()
-                    ? new ControllerEndpoint(new BrokerId(response.getBrokerId()), requested.host(), requested.port())
-                    : requested;
+            ControllerEndpoint place =
+                    new ControllerEndpoint(new BrokerId(response.getBrokerId()), requested.host(), requested.port());
             boolean isController = response.getControllerId() == place.broker().value();
             boolean isOther = !clusterId.isEmpty()
                     && !response.getClusterId().isEmpty()

@@ -12,7 +12,6 @@ import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TopicReadOnlyReason;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
@@ -63,21 +62,16 @@ final class DesiredReplicaStateFactory {
                 topic.growth().renamedEpochOf(partition.partition()),
                 new CommitModes(
                         partition.commitMode(),
-                        wantedCommitMode(image, topic, partition),
+                        wantedCommitMode(topic, partition),
                         partition
                                 .reassignment()
                                 .map(move -> Set.copyOf(move.target()))
                                 .orElse(Set.of())),
-                new ElectionState(
-                        image.supports(Feature.COMPARED_LOGS),
-                        partition.epochGap(),
-                        absent(image, partition),
-                        Set.copyOf(partition.missingLogs())));
+                new ElectionState(partition.epochGap(), absent(image, partition), Set.copyOf(partition.missingLogs())));
         SettingLayers layers = new SettingLayers(image, self);
         SortedMap<String, String> settings = layers.overrides(topic);
-        RestoreHoldConfig restoreHold = image.supports(Feature.RESTORE_HOLDS)
-                ? RestoreHoldConfig.of(settings, topic.growth().resumedMs())
-                : RestoreHoldConfig.NONE;
+        RestoreHoldConfig restoreHold =
+                RestoreHoldConfig.of(settings, topic.growth().resumedMs());
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
         LogConfig ofBroker = layers.override(ProducedRecordSettingTable.PRODUCER_EXPIRY)
                 .map(defaults.log()::withProducerExpiry)
@@ -136,7 +130,7 @@ final class DesiredReplicaStateFactory {
     }
 
     /** A commit may do without one fsync if at least two remain, and the minimum. A reassignment needs them all. */
-    private static FlushMode wantedCommitMode(ClusterImage image, TopicImage topic, PartitionImage partition) {
+    private static FlushMode wantedCommitMode(TopicImage topic, PartitionImage partition) {
         int others = partition.replicas().size() - 1;
         boolean isPossible = switch (topic.flushMode()) {
             case COMMIT -> true;
@@ -145,14 +139,13 @@ final class DesiredReplicaStateFactory {
                 others >= Math.max(2, topic.effectiveMinIsr(partition))
                         && partition.reassignment().isEmpty();
         };
-        return isPossible && image.supports(Feature.QUORUM_FLUSH) ? topic.flushMode() : FlushMode.COMMIT;
+        return isPossible ? topic.flushMode() : FlushMode.COMMIT;
     }
 
     private static LogConfig withMirrorHold(
             LogConfig log, ClusterImage image, PartitionId partition, ReplicaDefaults defaults) {
         return image.mirrors()
                 .link(partition.topic())
-                .filter(link -> image.supports(Feature.MIRROR_HOLDS))
                 .map(link -> new MirrorHoldConfig(
                         link.hold(partition.partition()).neededFromOffset(),
                         defaults.log().cleanup().hold().delayMs()))

@@ -3,7 +3,6 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.ReplicaReport;
 import io.lograft.metadata.control.LogElection;
@@ -159,7 +158,7 @@ public final class LostReplicaFinder {
                 if (partition.isReplica(self)) {
                     new ReplicaLogSearch(image, self, new PartitionId(topic.id(), partition.partition()), directories)
                             .report(isComplete)
-                            .filter(found -> found.foundIn().isPresent() || !isReported(image, self, partition, found))
+                            .filter(found -> found.foundIn().isPresent() || !isReported(self, partition, found))
                             .ifPresent(lost::add);
                 }
             }
@@ -168,12 +167,11 @@ public final class LostReplicaFinder {
     }
 
     /** A long list is reported in parts, which ends only because each part is then left out. */
-    private static boolean isReported(ClusterImage image, BrokerId self, PartitionImage partition, LostReplica lost) {
+    private static boolean isReported(BrokerId self, PartitionImage partition, LostReplica lost) {
         // An update keeps the directory and the epochs of an earlier report, so any will do here.
         ReplicaReport found = lost.from(new BrokerRef(self, 1), DirectoryId.UNASSIGNED, 0);
         return partition.reports().stream()
                 .filter(known -> known.broker().equals(self) && !partition.isr().contains(self))
-                .anyMatch(known -> known.updatedBy(found).equals(known)
-                        && (image.supports(Feature.COMPARED_LOGS) || !found.isLongerThan(known)));
+                .anyMatch(known -> known.updatedBy(found).equals(known));
     }
 }

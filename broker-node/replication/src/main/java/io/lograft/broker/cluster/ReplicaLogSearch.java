@@ -3,7 +3,6 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.cluster.LostReplicaFinder.Directory;
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MissingLog;
 import io.lograft.metadata.command.ReplicaReport;
@@ -38,7 +37,7 @@ import java.util.stream.Stream;
  * <p>A log is created durably, and listed, before its first record. Without the third row, a new topic would go offline
  * if all brokers died just after its creation. Any other replica only continues with the longest of its logs.
  *
- * <p>Before metadata version 10, and after a restore of the metadata, only the home counts, and a missing log is lost.
+ * <p>After a restore of the metadata, only the home counts, and a missing log is lost.
  */
 final class ReplicaLogSearch {
     private final ClusterImage image;
@@ -63,9 +62,7 @@ final class ReplicaLogSearch {
         missing = partition.missingLogOf(self);
         DirectoryId home = missing.map(MissingLog::directory).orElse(assigned);
         // A restored topic keeps its id, so a log without a home may be one of the deleted topic.
-        followsLog = home.isAssigned()
-                && image.supports(Feature.RETURNING_LOGS)
-                && !MetadataBackupRestorer.awaitsResume(image, partition);
+        followsLog = home.isAssigned() && !MetadataBackupRestorer.awaitsResume(image, partition);
         homes = home.isAssigned()
                 ? directories.stream().filter(each -> each.id().equals(home)).toList()
                 : directories.stream()
@@ -89,35 +86,33 @@ final class ReplicaLogSearch {
                     .map(best -> report(LostReplica.Cause.RESTART, best, Optional.empty()));
         }
         if (homes.stream().anyMatch(this::hasLog)) {
-            return reportOfLogIn(homes.getFirst());
+            return Optional.of(reportOfLogIn(homes.getFirst()));
         }
         if (wasNeverCreated()) {
             // A log that cannot be read now is reported alike, so that any other log beats it.
-            return Optional.of(new LostReplica(id, causeOf(mayLackTail()), -1, 0))
-                    .filter(empty -> image.supports(Feature.COMPARED_LOGS));
+            return Optional.of(new LostReplica(id, causeOf(mayLackTail()), -1, 0));
         }
         List<Directory> elsewhere = candidates();
         return longest(elsewhere.stream().filter(this::wasMovedTo).toList())
                 .or(() -> longest(elsewhere))
                 .map(this::reportOfLogIn)
-                .orElseGet(() ->
+                .or(() ->
                         Optional.of(new LostReplica(id, LostReplica.Cause.DISK, -1, 0, asMissing(), Optional.empty())));
     }
 
-    private Optional<LostReplica> reportOfLogIn(Directory source) {
+    private LostReplica reportOfLogIn(Directory source) {
         LogState log = source.recovered().get(id);
         if (log.lastEpoch() > partition.leaderEpoch()) {
             // Only a log without epoch marks opens with a damaged epoch, which would win any election.
-            return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
+            return new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
         }
         boolean isRepaired = source.damaged().contains(id);
         if (isRepaired || isHomeOldCopy() || !(homes.contains(source) || wasMovedTo(source))) {
-            return Optional.of(report(LostReplica.Cause.DISK, source, isRepaired ? Optional.empty() : asMissing()));
+            return report(LostReplica.Cause.DISK, source, isRepaired ? Optional.empty() : asMissing());
         }
         boolean hadTail = Stream.concat(Stream.of(source), homes.stream())
                 .anyMatch(each -> mayLackTail(each, log.mode() == FlushMode.OS));
-        return Optional.of(report(causeOf(hadTail), source, Optional.empty()))
-                .filter(report -> hadTail || image.supports(Feature.COMPARED_LOGS));
+        return report(causeOf(hadTail), source, Optional.empty());
     }
 
     private LostReplica report(LostReplica.Cause cause, Directory source, Optional<LostReplica.Missing> isMissing) {

@@ -9,6 +9,7 @@ import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
@@ -65,10 +66,7 @@ public final class DirectoryReplicaHost {
      * @param recoveryThreads the number of logs opened in parallel at startup, or closed at shutdown
      */
     public record Settings(
-            ReplicaSettings replica,
-            int recoveryThreads,
-            RetentionSchedule retention,
-            JournalFlushBatcher.Settings journal) {}
+            ReplicaSettings replica, int recoveryThreads, RetentionSchedule retention, JournalConfig journal) {}
 
     /** Joins a pure replica to its log; the simulator puts its {@link StateMachineInterceptor} between them. */
     @FunctionalInterface
@@ -149,8 +147,7 @@ public final class DirectoryReplicaHost {
         setup.loops()
                 .loopFor(0)
                 .scheduleEvery(
-                        setup.settings().journal().config().ageMs(),
-                        NonOverlappingTask.on(storage::unlessClosed, journal::age));
+                        setup.settings().journal().ageMs(), NonOverlappingTask.on(storage::unlessClosed, journal::age));
     }
 
     /** Opens and recovers every log of the directory; to be done once, before anything else. */
@@ -190,8 +187,7 @@ public final class DirectoryReplicaHost {
                 Optional<PartitionLog> existing = inactiveLogs.take(spec);
                 if (existing.isPresent()) {
                     start.accept(existing.get());
-                } else if (spec.configuration().election().comparesLogs()
-                        && !spec.configuration().mayReplaceLog()) {
+                } else if (!spec.configuration().mayReplaceLog()) {
                     throw new MissingLogException();
                 } else {
                     beforeCreation.run();

@@ -134,12 +134,10 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     @Override
     public void imageReplaced(ClusterImage image) {
-        keeper.lackedBy(
-                image,
-                lifecycles
-                        .all()
-                        .flatMap(life -> life.locationsWithFiles().stream())
-                        .filter(location -> !isAssigned(location, image)));
+        keeper.lacked(lifecycles
+                .all()
+                .flatMap(life -> life.locationsWithFiles().stream())
+                .filter(location -> !isAssigned(location, image)));
     }
 
     private boolean isAssigned(ReplicaLocation location, ClusterImage image) {

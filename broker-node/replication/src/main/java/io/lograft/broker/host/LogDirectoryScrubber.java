@@ -11,9 +11,7 @@ import io.lograft.broker.log.SegmentVerificationResult;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.BrokerImage;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -122,7 +120,7 @@ public final class LogDirectoryScrubber {
 
         @Override
         public boolean isReady() {
-            return clock.nowMs() >= firstPassAtMs && isAllowed();
+            return clock.nowMs() >= firstPassAtMs && isLive();
         }
 
         @Override
@@ -170,13 +168,12 @@ public final class LogDirectoryScrubber {
         }
     }
 
-    /** Returns true if this broker is live and the metadata version supports repairs, which older brokers cannot serve. */
-    private boolean isAllowed() {
-        ClusterImage image = broker.controller().image();
-        return image.supports(Feature.SCRUB)
-                && image.broker(broker.controller().registration().id())
-                        .filter(BrokerImage::isLive)
-                        .isPresent();
+    private boolean isLive() {
+        return broker.controller()
+                .image()
+                .broker(broker.controller().registration().id())
+                .filter(BrokerImage::isLive)
+                .isPresent();
     }
 
     private Scrub.Step verifyOnThread(ScrubProgress.Point point) {

@@ -8,7 +8,6 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
@@ -169,8 +168,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         ClusterImage image = controller.image();
         MetadataRevision revision = MetadataRevision.of(image);
         long lastShared = divergence().orElseThrow() - 1;
-        if ((MetadataRevision.isOutdated(image) && image.isUnconfirmed() && revision.index() <= lastShared)
-                || !image.supports(Feature.UNCONFIRMED_METADATA)) {
+        if (MetadataRevision.isOutdated(image) && image.isUnconfirmed() && revision.index() <= lastShared) {
             return CompletableFuture.completedFuture(null);
         }
         SortedMap<String, String> settings = new MetadataRevision(lastShared, revision.hash()).asOutdated();

@@ -10,14 +10,11 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
-import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.KeptLogCopy;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
-import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -37,7 +34,7 @@ final class RepairSourceClient {
     private static final Logger LOG = LoggerFactory.getLogger(RepairSourceClient.class);
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
-    /** The offset of a request for a list. Version 0.5.0 then answers with no list, or that it has no replica. */
+    /** The offset of a request that reads no batches. */
     private static final long NO_OFFSET = Long.MAX_VALUE;
 
     private final RepairService.Context broker;
@@ -65,10 +62,6 @@ final class RepairSourceClient {
     /** Asks a broker for its kept copies of a partition. */
     CompletableFuture<List<RepairSource.KeptCopy>> keptCopies(BrokerId peer, PartitionId id) {
         return call(peer, request(id, NO_OFFSET).setListsKeptCopies(true))
-                .exceptionallyCompose(
-                        failure -> GrpcErrors.of(FutureErrors.unwrap(failure)).code() == ErrorCode.UNKNOWN_PARTITION
-                                ? CompletableFuture.completedFuture(VerifyReplicaResponse.getDefaultInstance())
-                                : CompletableFuture.failedFuture(failure))
                 .thenApply(response -> response.getKeptCopiesList().stream()
                         .map(copy -> new RepairSource.KeptCopy(peer, copy.getDirectoryId(), copy.getFolder()))
                         .toList());
@@ -106,9 +99,7 @@ final class RepairSourceClient {
 
     private CompletableFuture<OptionalLong> compact(BrokerId peer, ReplicaRuntime replica, long offset) {
         return call(peer, request(replica.id(), NO_OFFSET).setCompactBelow(offset))
-                // Version 0.5.0 does not tell its compaction, so nothing waits for it.
-                .thenApply(
-                        response -> OptionalLong.of(response.hasCleanedTo() ? response.getCleanedTo() : Long.MAX_VALUE))
+                .thenApply(response -> OptionalLong.of(response.getCleanedTo()))
                 .exceptionally(failure -> {
                     LOG.debug(
                             "{}: broker {} does not tell its compaction: {}", replica.name(), peer, failure.toString());
@@ -162,7 +153,7 @@ final class RepairSourceClient {
     }
 
     private static RepairBatches batchesOf(VerifyReplicaResponse response, long offset) {
-        // Version 0.5.0 repeats an offset that is beyond its log end, and does not tell its compaction.
+        // A source repeats an offset that is beyond its log end. A kept copy may not know its compaction.
         return new RepairBatches(
                 WireBytes.take(response.getBatches()),
                 response.getNextOffset() > offset ? response.getNextOffset() : Long.MAX_VALUE,

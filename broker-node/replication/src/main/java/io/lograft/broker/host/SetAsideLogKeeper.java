@@ -12,7 +12,6 @@ import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.SetAsideLogs;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
@@ -97,10 +96,8 @@ final class SetAsideLogKeeper {
     // ---- setting aside
 
     /** Takes the logs that a whole image lacks. The broker has not seen their removal, so the image may be wrong. */
-    void lackedBy(ClusterImage image, Stream<ReplicaLocation> locations) {
-        if (SetAsideLogPolicy.keepsUnclaimed(image)) {
-            locations.forEach(unclaimed::add);
-        }
+    void lacked(Stream<ReplicaLocation> locations) {
+        locations.forEach(unclaimed::add);
     }
 
     /** The metadata assigns a replica to this place. */
@@ -113,7 +110,7 @@ final class SetAsideLogKeeper {
         if (unclaimed.contains(location)) {
             return setAside(host, name, location, LogFolder.State.UNCLAIMED);
         }
-        return SetAsideLogPolicy.keepsRemoved(controller.image(), location.id())
+        return controller.image().hostedPartition(location.id()).isPresent()
                 ? setAside(host, name, location, LogFolder.State.REMOVED)
                 : host.replicas().inactiveLogs().delete(name, location.id().topic());
     }
@@ -137,7 +134,7 @@ final class SetAsideLogKeeper {
      */
     void admitted(Set<PartitionId> assigned) {
         isAdmitted = true;
-        for (Host host : SetAsideLogPolicy.keepsUnclaimed(controller.image()) ? hosts.usable() : List.<Host>of()) {
+        for (Host host : hosts.usable()) {
             host.replicas()
                     .copies()
                     .forEach(

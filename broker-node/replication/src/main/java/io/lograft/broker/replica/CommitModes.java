@@ -13,7 +13,7 @@ import java.util.Set;
  * @param target the replicas that a reassignment will keep, or none. An ISR that has them may be confirmed even below the minimum
  */
 public record CommitModes(FlushMode current, FlushMode wanted, Set<BrokerId> target) {
-    /** The modes of a partition with {@code flush.mode=commit}, and of any partition before metadata version 8. */
+    /** The modes of a partition with {@code flush.mode=commit}. */
     public static final CommitModes COMMIT = new CommitModes(FlushMode.COMMIT, FlushMode.COMMIT, Set.of());
 
     /** Returns true if the metadata lets a commit do without one replica's fsync, and is meant to go on doing so. */

@@ -2,7 +2,7 @@ package io.lograft.broker.replica;
 
 /** Whether a follower serves consumers' fetches, as reported to its leader. */
 public enum FollowerReadState {
-    /** It serves no consumers. Followers of versions that cannot do so count as this. */
+    /** It serves no consumers. */
     REFUSED,
     /** It would serve consumers, and has none. */
     WELCOME,

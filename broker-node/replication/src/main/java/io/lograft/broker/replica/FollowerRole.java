@@ -7,7 +7,6 @@ import io.lograft.model.FlushMode;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A replica's logic as follower, across changes of leader and epoch. Leaders push batches over a replication stream.
@@ -252,21 +251,21 @@ final class FollowerRole {
 
     /**
      * Handles the leader's response to Follow. If obeying it would delete committed records, the follower tells the
-     * controller instead. Returns an error message if the controller cannot take that report.
+     * controller instead.
      */
-    Optional<String> following(ReplicaEvent.FollowingReceived event, long nowMs, List<ReplicaEffect> effects) {
+    void following(ReplicaEvent.FollowingReceived event, long nowMs, List<ReplicaEffect> effects) {
         if (state != State.ASKED || !isCurrent(event.leaderEpoch(), event.number())) {
-            return Optional.empty();
+            return;
         }
         long target = event.truncateTo();
         if (!event.startOver() && target > log.logEndOffset()) {
             retryFollow(nowMs, effects);
-            return Optional.empty();
+            return;
         }
         if (followsAsEmpty && !isNeitherInSyncNorEligible()) {
             // The replica has become in sync or eligible meanwhile, based on its current log.
             retryFollow(nowMs, effects);
-            return Optional.empty();
+            return;
         }
         boolean startsOver = event.startOver() || followsAsEmpty;
         if (!startsOver
@@ -275,7 +274,7 @@ final class FollowerRole {
                 && target < Math.min(log.logEndOffset(), log.compactionReach())) {
             lacksSupersededRecords = true;
             retryFollow(nowMs, effects);
-            return Optional.empty();
+            return;
         }
         boolean expendable = isUncleanSince() || followsAsEmpty || (startsOver && mayStartOver(event.highWatermark()));
         if (target < highWatermark.offset() && !expendable) {
@@ -283,18 +282,15 @@ final class FollowerRole {
                 // The leader has committed and compacted without this replica, so it has left the ISR. Its metadata
                 // do not say so yet, and it deletes nothing until they do.
                 retryFollow(nowMs, effects);
-                return Optional.empty();
+                return;
             }
             String conflict = "leader " + leader + " of epoch " + configuration.leaderEpoch() + " asks to "
                     + (startsOver ? "start over at " : "truncate to ") + target
                     + ", below the high watermark " + highWatermark.offset();
-            if (!configuration.election().comparesLogs()) {
-                return Optional.of(conflict);
-            }
             effects.add(new ReplicaEffect.ReportMissingRecords(
                     configuration.leaderEpoch(), highWatermark.offset(), conflict));
             retryFollow(nowMs, effects);
-            return Optional.empty();
+            return;
         }
         replacedHighWatermark = -1;
         if (startsOver) {
@@ -327,7 +323,6 @@ final class FollowerRole {
         isNearlyCaughtUp = target >= event.highWatermark();
         lease.renew(nowMs);
         ackDue = true;
-        return Optional.empty();
     }
 
     /** Returns true if an unclean election came after the last local record, so that committed records may be gone. */

@@ -56,9 +56,7 @@ final class IsrPolicy {
         }
         partitionEpoch = configuration.partitionEpoch();
         outstanding = false;
-        awaitsConfirmation = configuration.hasCandidatesOutsideIsr()
-                && (configuration.election().comparesLogs()
-                        || configuration.commitModes().current() != FlushMode.COMMIT);
+        awaitsConfirmation = configuration.hasCandidatesOutsideIsr();
         proposed = 0;
         confirmed = 0;
         for (int i = 0; i < configuration.replicas().size(); i++) {
@@ -96,8 +94,7 @@ final class IsrPolicy {
         ElectionState election = followers.configuration().election();
         return offset > epochStartOffset
                 || (offset == epochStartOffset
-                        && (epochGap.isEmpty() || election.epochGap().equals(epochGap)))
-                || !election.comparesLogs();
+                        && (epochGap.isEmpty() || election.epochGap().equals(epochGap)));
     }
 
     /**

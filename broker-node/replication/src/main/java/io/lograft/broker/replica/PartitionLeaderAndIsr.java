@@ -57,7 +57,7 @@ public record PartitionLeaderAndIsr(
                 lastUncleanEpoch,
                 0,
                 CommitModes.COMMIT,
-                ElectionState.LEGACY);
+                ElectionState.NONE);
     }
 
     public PartitionLeaderAndIsr {

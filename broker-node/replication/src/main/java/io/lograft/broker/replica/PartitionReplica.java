@@ -154,9 +154,7 @@ public final class PartitionReplica {
         }
         switch (event) {
             case AppendReceived append -> follower.appendReceived(append, nowMs, effects);
-            case FollowingReceived following ->
-                follower.following(following, nowMs, effects)
-                        .ifPresent(broken -> failOnBrokenInvariant(broken, effects));
+            case FollowingReceived following -> follower.following(following, nowMs, effects);
             case FollowRefusedReceived refused -> follower.refused(refused, nowMs);
             case LeaderStreamOpened opened -> follower.streamOpened(opened, nowMs, effects);
             case LeaderStreamClosed closed -> follower.streamClosed(closed);

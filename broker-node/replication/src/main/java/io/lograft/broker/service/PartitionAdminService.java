@@ -1,7 +1,6 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.service.policy.TopicPolicyGuard;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PartitionElectionKind;
@@ -175,12 +174,6 @@ public final class PartitionAdminService {
         MetadataCommandReply refusal;
         if (broker.isEmpty()) {
             refusal = MetadataCommandReply.refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id);
-        } else if (!state.image().supports(Feature.FORGET_BROKER)) {
-            // Voters of an earlier build would stop at the command.
-            refusal = MetadataCommandReply.refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "a broker can be forgotten once all voters and live brokers run this build of Lograft,"
-                            + " and after lograft metadata upgrade");
         } else if (state.voters().contains(broker.get().id())) {
             refusal = MetadataCommandReply.refused(
                     ErrorCode.UNSAFE_CHANGE,

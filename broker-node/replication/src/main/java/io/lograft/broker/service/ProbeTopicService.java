@@ -2,7 +2,6 @@ package io.lograft.broker.service;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
@@ -79,16 +78,10 @@ public final class ProbeTopicService {
      * Begins to create a topic, which stays until it is released or its time is over.
      *
      * @param onExpired runs on the loop if the time is over first
-     * @throws RequestFailedException if the metadata version is too old, or too many probes run
+     * @throws RequestFailedException if too many probes run
      */
     public Hold hold(Runnable onExpired) {
         ClusterImage image = metadata.get();
-        if (!image.supports(Feature.PROBE_TOPICS)) {
-            throw new RequestFailedException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the probe needs metadata version " + Feature.PROBE_TOPICS.version()
-                            + ": run `lograft metadata upgrade`");
-        }
         if (expiries.size() >= HOLDS_MAX) {
             throw new RequestFailedException(
                     ErrorCode.BUSY, "broker " + self + " runs " + HOLDS_MAX + " probes already, which is the limit");

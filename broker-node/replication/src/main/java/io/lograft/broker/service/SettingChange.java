@@ -1,16 +1,13 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.DurabilityDefaults;
-import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.FlushMode;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,29 +22,10 @@ import java.util.TreeSet;
  * @param removed the keys that return to their defaults
  */
 public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
-    private static final List<Setting<?>> SAFEGUARDS =
-            List.of(RemoteStorageSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);
-
-    /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
-    static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {
+    static SettingChange ofTopic(Map<String, String> written, Collection<String> removed) {
         SettingChange change = plain(SettingTable.ofTopics(), written, removed);
         // As in Kafka, removing a setting that does not exist does nothing.
         change.removed.removeIf(key -> !SettingTable.ofTopics().containsKey(key) && !written.containsKey(key));
-        // From metadata version 8 on, the quorum derives the flush mode from these bounds.
-        if (DurabilityDefaults.boundsFlushes(change.set) && !Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
-            change.set.putIfAbsent(TopicSettingTable.FLUSH_MODE.topicKey(), DurabilityDefaults.text(FlushMode.COMMIT));
-        }
-        if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
-            SettingTable.ofTopics().forEach((key, setting) -> {
-                // These are kept so that the quorum refuses them. If they were dropped, the user would wrongly rely on
-                // them.
-                boolean isReliedOn = SAFEGUARDS.contains(setting) && "true".equals(change.set.get(key));
-                if (setting.isNewInMetadata() && !isReliedOn) {
-                    change.set.computeIfPresent(key, (same, value) -> setting.allows(value) ? null : value);
-                    change.removed.remove(key);
-                }
-            });
-        }
         return change;
     }
 
@@ -58,23 +36,18 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
      *
      * @param own the topic's own settings before the change
      */
-    SettingChange withDefaults(TopicDefaults defaults, Map<String, String> own, int metadataVersion) {
+    SettingChange withDefaults(TopicDefaults defaults, Map<String, String> own) {
         SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
         String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
         boolean isBounded = DurabilityDefaults.boundsFlushes(set);
         boolean hasOwnFsyncs = DurabilityDefaults.flushMode(own, FlushMode.OS) != FlushMode.OS;
         if ((change.removed.remove(flushMode) || (isBounded && !hasOwnFsyncs)) && !set.containsKey(flushMode)) {
             change.set.put(flushMode, DurabilityDefaults.text(isBounded ? FlushMode.COMMIT : defaults.flushMode()));
-            if (Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
-                change.removed.add(flushMode);
-            }
+            change.removed.add(flushMode);
         }
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         if (removed.contains(minimum) && !set.containsKey(minimum)) {
             change.set.put(minimum, Integer.toString(defaults.minInsyncReplicas()));
-            if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
-                change.removed.remove(minimum);
-            }
         }
         return change;
     }

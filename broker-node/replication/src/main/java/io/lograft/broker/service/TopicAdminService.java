@@ -173,8 +173,7 @@ public final class TopicAdminService {
     public SortedMap<String, String> stored(Map<String, String> settings) {
         Map<String, String> all = new TreeMap<>(settings);
         newTopicSettings.forEach((key, value) -> all.merge(key, value, (own, usual) -> own.isBlank() ? usual : own));
-        return SettingChange.ofTopic(all, List.of(), image.get().metadataVersion())
-                .set();
+        return SettingChange.ofTopic(all, List.of()).set();
     }
 
     private static CompletableFuture<MetadataCommandReply> placed(
@@ -227,8 +226,8 @@ public final class TopicAdminService {
             Map<String, String> own = now.topic(name)
                     .<Map<String, String>>map(TopicImage::configs)
                     .orElse(Map.of());
-            SettingChange change = SettingChange.ofTopic(set, removed, now.metadataVersion())
-                    .withDefaults(defaults.resolve(now), own, now.metadataVersion())
+            SettingChange change = SettingChange.ofTopic(set, removed)
+                    .withDefaults(defaults.resolve(now), own)
                     .keepingDefaults(newTopicSettings, own);
             return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);
         });

@@ -1,7 +1,6 @@
 package io.lograft.broker.service;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -26,9 +25,6 @@ public final class TopicCommandBatch implements MetadataCommandSubmitter {
 
     /** Half of what an entry of the log may take. */
     private static final int BYTES_MAX = 256 << 10;
-
-    /** The most commands in flight if the metadata version has no batched command. */
-    static final int SINGLES_MAX = 64;
 
     private record Change(MetadataCommand command, CompletableFuture<MetadataCommandReply> reply) {}
 
@@ -128,10 +124,9 @@ public final class TopicCommandBatch implements MetadataCommandSubmitter {
 
     /** Sends one chunk at a time, so that a large request does not crowd out other calls to the controller. */
     private void sendInChunks(List<Change> all) {
-        boolean areJoined = image.supports(Feature.BATCHED_TOPIC_CHANGES);
         CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
-        for (List<Change> chunk : chunks(all, areJoined ? CHANGES_MAX : SINGLES_MAX)) {
-            before = before.thenCompose(done -> areJoined && chunk.size() > 1 ? sendJoined(chunk) : sendEach(chunk));
+        for (List<Change> chunk : chunks(all)) {
+            before = before.thenCompose(done -> chunk.size() > 1 ? sendJoined(chunk) : sendAlone(chunk.getFirst()));
         }
         before.exceptionally(failure -> {
             all.forEach(change -> change.reply().completeExceptionally(failure));
@@ -139,12 +134,12 @@ public final class TopicCommandBatch implements MetadataCommandSubmitter {
         });
     }
 
-    private static List<List<Change>> chunks(List<Change> all, int countMax) {
+    private static List<List<Change>> chunks(List<Change> all) {
         List<List<Change>> chunks = new ArrayList<>();
         int bytes = 0;
         for (Change change : all) {
             int size = MetadataCommandCodec.toBytes(change.command()).length;
-            if (chunks.isEmpty() || chunks.getLast().size() == countMax || bytes + size > BYTES_MAX) {
+            if (chunks.isEmpty() || chunks.getLast().size() == CHANGES_MAX || bytes + size > BYTES_MAX) {
                 chunks.add(new ArrayList<>());
                 bytes = 0;
             }
@@ -170,9 +165,7 @@ public final class TopicCommandBatch implements MetadataCommandSubmitter {
                 });
     }
 
-    private CompletableFuture<Void> sendEach(List<Change> chunk) {
-        return CompletableFuture.allOf(chunk.stream()
-                .map(change -> controller.submit(change.command()).thenAccept(change.reply()::complete))
-                .toArray(CompletableFuture[]::new));
+    private CompletableFuture<Void> sendAlone(Change change) {
+        return controller.submit(change.command()).thenAccept(change.reply()::complete);
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * controller's value counts. In Lograft the controller role moves between brokers, so every broker's value counts. Safe
  * for use by several threads.
  *
- * @param isEnabledHere this broker's own value, which the metadata cannot hold before metadata version 5
+ * @param isEnabledHere this broker's own value, which counts before the metadata has it
  */
 public record TopicDeletionGuard(
         MetadataCommandSubmitter controller, Supplier<ClusterImage> image, BrokerId self, boolean isEnabledHere)

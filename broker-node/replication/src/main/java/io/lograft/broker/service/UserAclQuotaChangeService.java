@@ -13,7 +13,6 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.List;
@@ -43,10 +42,9 @@ public record UserAclQuotaChangeService(MetadataCommandSubmitter controller) {
 
     /** Why {@link #alter} would refuse these entries. */
     public static Optional<Failure> refusalToAdd(Caller caller, List<? extends AccessEntry> put) {
-        int version = caller.authorizer().image().metadataVersion();
         return refusal(caller, put, List.of())
                 .or(() -> put.stream()
-                        .flatMap(entry -> AccessEntryValidator.refusal(entry, version).stream())
+                        .flatMap(entry -> AccessEntryValidator.refusal(entry).stream())
                         .findFirst());
     }
 
@@ -76,14 +74,6 @@ public record UserAclQuotaChangeService(MetadataCommandSubmitter controller) {
             CallerIdentity who,
             MetadataCommand.AlterAccess change,
             MetadataCommand command) {
-        ClusterImage image = authorizer.image();
-        Optional<Failure> tooNew = change.put().stream()
-                .filter(entry -> !image.access().containsKey(entry.key()))
-                .flatMap(entry -> AccessEntryValidator.refusalBeforeUpgrade(entry, image.metadataVersion()).stream())
-                .findFirst();
-        if (tooNew.isPresent()) {
-            return refused(tooNew.get());
-        }
         AuditLogger audit = authorizer.audit();
         // A broker may crash between the commit and the reply, so the request is logged before it is submitted.
         audit(audit, who, change, "requested");

@@ -10,7 +10,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -85,25 +84,6 @@ class LostReplicaFinderTest {
     }
 
     @Test
-    void upToMetadataVersion8ItVouchesForWhatWasFlushedBeforeACrash() {
-        useVersion8();
-        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL), log(FlushMode.COMMIT), Set.of()))
-                .isEmpty();
-    }
-
-    @Test
-    void atMetadataVersion8APowerCutWithQuorumIsReportedOnceForEachStateOfTheLog() {
-        useVersion8();
-        ReplicaReport reported = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
-        ReplicaReport outdated = new ReplicaReport(SELF, LostReplica.Cause.UNFLUSHED_TAIL, 3, 90);
-        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
-
-        assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of())).containsExactly(tail);
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(outdated))).containsExactly(tail);
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(reported))).isEmpty();
-    }
-
-    @Test
     void lostWriteBuffersCountLikeAPowerCutOnlyWithTheCommitModeQuorum() {
         LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
         LostReplica whole = new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
@@ -158,10 +138,6 @@ class LostReplicaFinderTest {
 
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), logs, Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
-    }
-
-    private void useVersion8() {
-        image = image.apply(21, List.of(Founding.record("cluster", Feature.COMPARED_LOGS.version() - 1)));
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<ReplicaReport> lost) {
@@ -252,13 +228,6 @@ class LostReplicaFinderTest {
     void doesNotVouchForAnythingWhenTheDirectoryIsNewAndTheBrokerIsNot() {
         assertThat(find(new StartupState(true, -1, UnflushedLoss.NONE), Map.of(), Set.of()))
                 .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
-    }
-
-    @Test
-    void upToMetadataVersion8ItVouchesForALogThatWasNeverMadeInADirectoryThatItHadBefore() {
-        useVersion8();
-        assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), Map.of(), Set.of()))
-                .isEmpty();
     }
 
     @Test

@@ -10,11 +10,8 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
-import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
@@ -60,7 +57,6 @@ final class DiskTroubleTest {
     void aFullDiskRefusesWritesServesReadsAndRecoversByItself() throws IOException {
         leaveRoom(500);
         assertThat(((ProduceOutcome.Refused) produce(0)).code()).isEqualTo(ErrorCode.DISK_FULL);
-        assertThat(broker.requests.getFirst()).contains("disk is full");
         assertThat(((LogReadResult.Batches) runtime(0).read(0, 10_000, 1)).nextOffset())
                 .isEqualTo(1);
 
@@ -76,6 +72,14 @@ final class DiskTroubleTest {
         assertThat(broker.checkpoint()).isCompleted();
         broker.stop();
         assertThat(broker.first.isMarkedClean()).isTrue();
+    }
+
+    @Test
+    void aLeaderOnAFullDiskAsksForASuccessor() {
+        broker.configure(ledBy(SELF, 1));
+        leaveRoom(500);
+        assertThat(((ProduceOutcome.Refused) produce(0)).code()).isEqualTo(ErrorCode.DISK_FULL);
+        assertThat(broker.requests.getFirst()).contains("disk is full");
     }
 
     @ParameterizedTest
@@ -168,18 +172,15 @@ final class DiskTroubleTest {
     }
 
     @Test
-    void aFollowerWithABrokenInvariantIsNamedAsOfflineAndDeclinesToLead() {
+    void aReplicaWithABrokenInvariantIsNamedAsOfflineAndDeclinesToLead() throws IOException {
         List<String> failures = new ArrayList<>();
         broker.replicaFailures = failures::add;
-        BrokerId other = new BrokerId(2);
-        broker.configure(ledBy(other, 10));
-        runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, ReplicationStreamKind.IN_SYNC, 1));
-        long number = new LocalReplicaRegistry().firstFollowNumber(id(0));
-        // The leader asks it to drop a committed record.
-        runtime(0).deliver(new ReplicaEvent.FollowingReceived(1, 10, number, 0, false, 0, null, 0));
-        broker.pass(0);
-        assertThat(failures).singleElement().asString().contains("below the high watermark");
+        runtime(0).log().appendAsLeader(batch(10), 5, 1);
+        send(0);
+        assertThat(failures).singleElement().asString().contains("the log ends with a later leader epoch");
         assertThat(broker.replicas.note()).contains("offline replicas");
+        broker.requests.clear();
+        broker.configure(ledBy(new BrokerId(2), 10));
         assertThat(broker.requests).isEmpty();
 
         broker.configure(ledBy(SELF, 11));
@@ -266,7 +267,7 @@ final class DiskTroubleTest {
         return new DesiredReplicaState(spec.id(), spec.name(), spec.log(), spec.produce(), next);
     }
 
-    /** Led by this broker alone in the set; another is eligible and could take over. */
+    /** Led by this broker alone in the ISR. */
     static DesiredReplicaState spec(int partition, FlushMode flushMode) {
         PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 SELF,
@@ -274,7 +275,7 @@ final class DiskTroubleTest {
                 Optional.of(SELF),
                 0,
                 flushMode == FlushMode.OS ? 1 : 0,
-                List.of(new Member(SELF, 7, true, false, true), new Member(new BrokerId(2), 8, false, true, true)),
+                List.of(new Member(SELF, 7, true, false, true), new Member(new BrokerId(2), 8, false, false, true)),
                 1,
                 flushMode,
                 -1);

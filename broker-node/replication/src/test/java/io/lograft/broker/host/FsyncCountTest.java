@@ -77,22 +77,6 @@ final class FsyncCountTest {
     }
 
     @Test
-    void noJournalIsWrittenWhileAnOlderBrokerMayBeStartedOnTheDirectory() throws IOException {
-        broker.allowsJournal = false;
-        start(FlushMode.COMMIT);
-        writeToAll();
-        assertThat(disk.list("")).noneMatch(name -> name.contains("journal"));
-        assertThat(disk.list("orders-0")).noneMatch(name -> name.contains("journal"));
-
-        broker.allowsJournal = true;
-        writeToAll();
-        long before = disk.forces();
-        writeToAll();
-
-        assertThat(disk.forces() - before).isOne();
-    }
-
-    @Test
     void aFailedFsyncOfTheJournalAcknowledgesNothingAndFailsTheDirectory() throws IOException {
         start(FlushMode.COMMIT);
         broker.held.add("flush");

@@ -20,7 +20,6 @@ import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.JournalFlushBatcher;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
@@ -62,7 +61,7 @@ import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
 final class HostFixture implements LogDirectoryControllerLink, ReplicaControllerPort {
-    static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true, () -> true);
+    static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true);
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
 
@@ -81,8 +80,6 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         throw new AssertionError(reason);
     };
     ClusterImage image = ClusterImage.empty();
-    boolean allowsJournal = true;
-    boolean allowsInventoryFiles = true;
     boolean isClockSound = true;
     /** Whether a start gets as far as reporting its losses. */
     boolean isUnfenced = true;
@@ -195,7 +192,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         DirectoryReplicaHost.Setup setup = new DirectoryReplicaHost.Setup(
                 threads.loops("partition", 1, world.clock()),
                 threads,
-                settings(() -> allowsJournal, () -> isClockSound),
+                settings(() -> isClockSound),
                 DirectoryReplicaHost.PartsFactory.PLAIN);
         for (LockedLogDirectory storage : storages.opened()) {
 
@@ -227,21 +224,15 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                 storage.directory().forgetMissingLogs(any -> true);
             });
         }
-        if (allowsInventoryFiles) {
-            hosts.onEach(storage -> {
-                storage.directory().allowInventoryFile();
-                storage.directory().allowInventoryChanges();
-            });
-        }
         pass(0);
     }
 
-    private static DirectoryReplicaHost.Settings settings(BooleanSupplier allowsJournal, BooleanSupplier isClockSound) {
+    private static DirectoryReplicaHost.Settings settings(BooleanSupplier isClockSound) {
         return new DirectoryReplicaHost.Settings(
                 ReplicaSettings.DEFAULT.withReadsFromFollowers(),
                 2,
                 new RetentionSchedule(300_000, isClockSound),
-                new JournalFlushBatcher.Settings(new JournalConfig(1 << 20), allowsJournal));
+                new JournalConfig(1 << 20));
     }
 
     void pass(long ms) {

@@ -34,7 +34,6 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
@@ -94,14 +93,18 @@ final class HostedReplicasTest {
     private final HostFixture broker = new HostFixture();
     private final FaultyFileStore files = broker.first.files;
 
+    /** The leader does not answer by itself. */
     private static DesiredReplicaState spec(String topic, int topicId, long brokerEpoch, boolean isInSync) {
-        PartitionLeaderAndIsr leaderless = new PartitionLeaderAndIsr(
+        BrokerId leader = new BrokerId(2);
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 HostFixture.SELF,
                 brokerEpoch,
-                Optional.empty(),
+                Optional.of(leader),
                 0,
                 0,
-                List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true)),
+                List.of(
+                        new PartitionLeaderAndIsr.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true),
+                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true)),
                 1,
                 FlushMode.COMMIT,
                 -1);
@@ -110,7 +113,16 @@ final class HostedReplicasTest {
                 new TopicPartition(topic, 0),
                 LogConfig.DEFAULTS,
                 ProduceRules.of(1 << 20),
-                leaderless);
+                configuration);
+    }
+
+    private static DesiredReplicaState leaderless(DesiredReplicaState spec) {
+        return new DesiredReplicaState(
+                spec.id(),
+                spec.name(),
+                spec.log(),
+                spec.produce(),
+                spec.configuration().withoutLeader());
     }
 
     @BeforeEach
@@ -236,14 +248,13 @@ final class HostedReplicasTest {
                 "meta.properties",
                 "version=1\ncluster.id=cluster\ndirectory.id=" + broker.first.id + "\nbroker.id=1\nbroker.epoch=5");
         files.rename(lost, lost + ".gone");
-        broker.allowsInventoryFiles = false;
         assertThat(lossesOfAStart()).containsExactly(MISSING);
     }
 
     @Test
     void aFolderThatVanishesWhileItsReplicaIsOfflineIsNotReplacedByAnEmptyLog() throws IOException {
         restartWithout("orders-0/");
-        broker.configure(OLD);
+        broker.configure(leaderless(OLD));
         moveFolderTo("elsewhere");
         allowAll();
         assertThat(broker.registry.all()).isEmpty();
@@ -325,12 +336,12 @@ final class HostedReplicasTest {
     @Test
     void aLogThatAStartFindsDamagedIsKeptUntilItsPartitionHasALeader() throws IOException {
         restartWithADoubtfulEnd();
-        broker.configure(OLD);
+        broker.configure(leaderless(OLD));
         broker.stop();
 
         assertThat(broker.first.isMarkedClean()).isFalse();
         broker.start();
-        broker.configure(OLD);
+        broker.configure(leaderless(OLD));
         assertThat(broker.registry.all()).isEmpty();
         assertThat(files.exists("orders-0/00000000000000000001.log")).isTrue();
 
@@ -741,10 +752,9 @@ final class HostedReplicasTest {
         assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {7, MetadataVersion.LATEST})
-    void aRemovedReplicaStaysWhileDeletionsArePaused(int metadataVersion) throws IOException {
-        createInMetadata(OLD, metadataVersion);
+    @Test
+    void aRemovedReplicaStaysWhileDeletionsArePaused() throws IOException {
+        createInMetadata(OLD);
         placeInMetadata(List.of(2), List.of(2));
         broker.image = broker.image.apply(
                 broker.image.index() + 1,
@@ -865,7 +875,7 @@ final class HostedReplicasTest {
         files.delete(InventoryFile.COPY_NAME);
         files.delete("orders-0/partition.metadata");
         broker.start();
-        broker.configure(OLD);
+        broker.configure(leaderless(OLD));
 
         broker.stop();
 
@@ -876,7 +886,7 @@ final class HostedReplicasTest {
     @Test
     void aDamagedLogThatIsKeptGoesWithItsTopic() throws IOException {
         restartWithADoubtfulEnd();
-        broker.configure(OLD);
+        broker.configure(leaderless(OLD));
         deleteInMetadata();
         broker.remove(OLD);
 
@@ -1104,7 +1114,7 @@ final class HostedReplicasTest {
         files.createDirectory("other-0." + OTHER.id().topic() + "-future");
         broker.held.add("purge");
         broker.start();
-        broker.replicas.removeUnknown(Map.of(OLD.id(), broker.first.id));
+        broker.replicas.removeUnknown(Map.of(OLD.id(), broker.first.id, OTHER.id(), broker.second.id));
         broker.pass(0);
         assertThat(List.of(NEW, OTHER)).allMatch(this::awaitsPurge);
         broker.releaseThreads();
@@ -1246,7 +1256,7 @@ final class HostedReplicasTest {
     void damagedFilesFollowTheirTopicAndFreeTheName() throws IOException {
         restartWithADoubtfulEnd();
         admit(OLD, NEW);
-        broker.configure(sealed(OLD));
+        broker.configure(leaderless(sealed(OLD)));
         broker.configure(NEW);
 
         assertRuns(NEW, 0);
@@ -1345,11 +1355,7 @@ final class HostedReplicasTest {
     }
 
     private void createInMetadata(DesiredReplicaState spec) {
-        createInMetadata(spec, MetadataVersion.LATEST);
-    }
-
-    private void createInMetadata(DesiredReplicaState spec, int metadataVersion) {
-        Founding.commands("cluster", metadataVersion).forEach(broker::carryOut);
+        Founding.commands("cluster").forEach(broker::carryOut);
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
                 new UUID(1, 1),

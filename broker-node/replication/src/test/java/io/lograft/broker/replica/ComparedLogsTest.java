@@ -192,6 +192,6 @@ class ComparedLogsTest {
                 -1,
                 0,
                 new CommitModes(COMMIT, COMMIT, target),
-                new ElectionState(true, storedGap, absent, missing)));
+                new ElectionState(storedGap, absent, missing)));
     }
 }

@@ -11,7 +11,6 @@ import io.lograft.broker.replica.ReplicaEffect.ProposeIsr;
 import io.lograft.broker.replica.ReplicaEffect.SendAck;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimLog;
-import io.lograft.metadata.command.EpochGap;
 import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Optional;
@@ -218,6 +217,6 @@ class QuorumCommitTest {
                 -1,
                 0,
                 new CommitModes(current, wanted, Set.of()),
-                new ElectionState(true, EpochGap.NONE, Set.of())));
+                ElectionState.NONE));
     }
 }

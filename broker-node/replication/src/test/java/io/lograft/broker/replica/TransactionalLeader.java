@@ -78,7 +78,7 @@ final class TransactionalLeader {
                 -1,
                 renamedEpoch,
                 CommitModes.COMMIT,
-                ElectionState.LEGACY)));
+                ElectionState.NONE)));
     }
 
     /** Sends a batch of one record, and returns the request's id. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
@@ -118,14 +117,6 @@ final class ProbeTopicServiceTest {
         sweep();
 
         assertThat(probeTopics()).hasSize(1);
-    }
-
-    /** An older voter would refuse the deletion, and its metadata would differ from then on. */
-    @Test
-    void noTopicIsCreatedBeforeTheUpgrade() {
-        world.useVersion(Feature.PROBE_TOPICS.version() - 1);
-
-        assertThatThrownBy(() -> started(FIRST).hold(() -> {})).hasMessageContaining("lograft metadata upgrade");
     }
 
     /** A broker that does not sweep, as if it had crashed. */

@@ -60,7 +60,6 @@ final class RemoteStorageEnableGuardTest {
         assertThat(submitted).containsExactly(alter("false"));
     }
 
-    /** Before metadata version 5 the quorum refuses the setting, which must therefore reach it. */
     @Test
     void aNewTopicGetsTheBrokersDefaultUnlessItHasItsOwn() {
         TopicAdminService changes = new TopicAdminService(

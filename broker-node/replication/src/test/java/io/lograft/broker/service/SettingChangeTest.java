@@ -2,7 +2,6 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -43,14 +42,6 @@ class SettingChangeTest {
     }
 
     @Test
-    void beforeTheUpgradeReadOnlyIsLeftForTheQuorumToRefuse() {
-        SettingChange change =
-                SettingChange.ofTopic(Map.of("read.only", "true"), List.of(), Feature.ACCESS_CONTROL.version());
-        assertThat(TopicNameAndConfigValidator.checkConfigs(change.set(), Feature.ACCESS_CONTROL.version()))
-                .isPresent();
-    }
-
-    @Test
     void unparsableValuesAndUnknownKeysArePassedOnUnchanged() {
         Map<String, String> odd = Map.of("retention.ms", "soon", "retention.bytes", "7d", "no.such.ms", "1 month");
         assertThat(change(odd).set()).isEqualTo(odd);
@@ -61,16 +52,6 @@ class SettingChangeTest {
         SettingChange change = change(Map.of("retention.ms", "", "segment.bytes", "1MB"));
         assertThat(change.set()).containsExactly(Map.entry("segment.bytes", "1048576"));
         assertThat(change.removed()).containsExactly("retention.ms");
-    }
-
-    @Test
-    void beforeTheUpgradeKafkasFurtherSettingsAreLeftOutIfTheyAreValid() {
-        SettingChange change = SettingChange.ofTopic(
-                Map.of("segment.jitter.ms", "5", "flush.ms", "5", "preallocate", "banana"),
-                List.of("leader.replication.throttled.replicas"),
-                Feature.ACCESS_CONTROL.version());
-        assertThat(change.set()).isEqualTo(Map.of("flush.mode", "commit", "preallocate", "banana"));
-        assertThat(change.removed()).isEmpty();
     }
 
     @Test
@@ -90,6 +71,6 @@ class SettingChangeTest {
     }
 
     private static SettingChange change(Map<String, String> written) {
-        return SettingChange.ofTopic(written, List.of(), MetadataVersion.LATEST);
+        return SettingChange.ofTopic(written, List.of());
     }
 }

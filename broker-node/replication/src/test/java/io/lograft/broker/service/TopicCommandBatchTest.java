@@ -3,7 +3,6 @@ package io.lograft.broker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
@@ -32,17 +31,6 @@ final class TopicCommandBatchTest {
         assertThat(open).hasSize(1);
         answerAll();
         assertThat(sent).hasSize(3).allMatch(MetadataCommand.ChangeTopics.class::isInstance);
-        assertThat(errors()).containsOnly(ErrorCode.NONE);
-    }
-
-    @Test
-    void votersOfAnOlderVersionGetSingleCommands() {
-        metadata.useVersion(Feature.BATCHED_TOPIC_CHANGES.version() - 1);
-        batch(150, 1, this::later).send();
-
-        assertThat(open).hasSize(TopicCommandBatch.SINGLES_MAX);
-        answerAll();
-        assertThat(sent).hasSize(150).allMatch(MetadataCommand.CreateTopic.class::isInstance);
         assertThat(errors()).containsOnly(ErrorCode.NONE);
     }
 

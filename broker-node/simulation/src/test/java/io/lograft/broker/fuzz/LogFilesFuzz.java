@@ -6,6 +6,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.InventoryFile;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
+import io.lograft.broker.log.directory.UnconvertedLogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
@@ -74,9 +75,6 @@ public final class LogFilesFuzz {
         LogDirectory directory = LogDirectory.open(store, "boot-1");
         directory.recordIdentity(new LogDirectory.Identity("c", "d", 1, 1));
         directory.beginWriting();
-        if (isConverted) {
-            directory.allowInventoryFile();
-        }
         PartitionLog log = directory.createPartition(NAME, new TopicId(7, 9), FlushMode.COMMIT, CONFIG);
         for (int i = 0; i < BATCHES; i++) {
             BatchBuilder builder = new BatchBuilder(1 << 10);
@@ -97,6 +95,9 @@ public final class LogFilesFuzz {
             checkpoint(directory, log);
             log.abandon();
             directory.close();
+        }
+        if (!isConverted) {
+            UnconvertedLogDirectory.make(store);
         }
         return store;
     }

@@ -234,7 +234,10 @@ final class SimMutant {
                 of.replicas(),
                 of.minimum(),
                 of.flushMode(),
-                of.lastUncleanEpoch());
+                of.lastUncleanEpoch(),
+                of.renamedEpoch(),
+                of.commitModes(),
+                of.election());
     }
 
     // ---- proposals
@@ -272,6 +275,9 @@ final class SimMutant {
                 members,
                 minimum,
                 of.flushMode(),
-                of.lastUncleanEpoch());
+                of.lastUncleanEpoch(),
+                of.renamedEpoch(),
+                of.commitModes(),
+                of.election());
     }
 }

@@ -16,7 +16,6 @@ import io.lograft.cli.apply.model.FilePosition;
 import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.access.UnmatchedAccessFinder;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -138,16 +137,9 @@ record AccessChangePlanner(Declarations files, ClusterSnapshot cluster, ApplyPla
     }
 
     private void check(Declarations.Entry declared) {
-        int version = cluster.metadataVersion();
-        AccessEntryValidator.refusal(declared.value(), version).ifPresent(failure -> {
+        AccessEntryValidator.refusal(declared.value()).ifPresent(failure -> {
             throw declared.position().refusal(failure.code(), failure.message());
         });
-        if (declared.value() instanceof AccessRule rule
-                && rule.resource().type() == Resource.Type.SUBJECT
-                && !InternalTopic.SCHEMAS.isReservedIn(version)) {
-            throw declared.position()
-                    .refusal(ErrorCode.UNSUPPORTED_VERSION, "ACLs on " + InternalTopic.SCHEMAS.refusalBeforeUpgrade());
-        }
     }
 
     private boolean isPruned(AccessEntry entry, Set<String> named) {

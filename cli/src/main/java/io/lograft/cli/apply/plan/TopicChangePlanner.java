@@ -8,7 +8,6 @@ import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.DeclaredSettings;
 import io.lograft.cli.apply.model.OwnedNames;
 import io.lograft.client.NewTopic;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.DurabilityDefaults;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
@@ -96,7 +95,7 @@ final class TopicChangePlanner {
                                         : List.of()));
     }
 
-    /** Before metadata version 5 a broker drops some settings without an error, and each run would set them again. */
+    /** Refuses a setting that needs a later metadata version, at its place in the file. */
     private void checkVersion(Declarations.Topic topic, SettingsDifference config) {
         config.set()
                 .forEach((key, value) -> TopicNameAndConfigValidator.checkConfigs(
@@ -179,13 +178,6 @@ final class TopicChangePlanner {
 
     private SettingsDifference difference(Declarations.Topic topic, ClusterSnapshot.Topic present) {
         Map<String, String> declared = Declarations.plain(topic.config());
-        Map<String, String> compared = new HashMap<>(present.own());
-        // An older cluster does not store whether a topic inherits these values.
-        present.effective().forEach((key, value) -> {
-            if (isAlwaysStored(key)) {
-                compared.put(key, value);
-            }
-        });
         List<String> pruned = new ArrayList<>();
         for (String key : new TreeSet<>(present.own().keySet())) {
             if (!declared.containsKey(key)
@@ -194,14 +186,8 @@ final class TopicChangePlanner {
                 pruned.add(key);
             }
         }
-        return SettingsDifference.toReach(DeclaredSettings.TOPIC, declared, compared)
+        return SettingsDifference.toReach(DeclaredSettings.TOPIC, declared, present.own())
                 .removing(pruned);
-    }
-
-    private boolean isAlwaysStored(String key) {
-        return !Feature.SETTING_LAYERS.isSupportedAt(cluster.metadataVersion())
-                && DurabilityDefaults.SETTINGS.stream()
-                        .anyMatch(one -> one.topicKey().equals(key));
     }
 
     /** The brokers fit a dead-letter topic's settings to its queue, and derive a flush mode from {@code flush.ms}. */
@@ -210,7 +196,6 @@ final class TopicChangePlanner {
                 key.equals(TopicSettingTable.FLUSH_MODE.topicKey()) && DurabilityDefaults.boundsFlushes(declared);
         return DeclaredSettings.TOPIC.isDeclarable(key)
                 && !NEVER_PRUNED.contains(key)
-                && !isAlwaysStored(key)
                 && !isDerived
                 && !takesDeadLetters(present.own())
                 && !takesDeadLetters(declared)

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single plans: what they refuse, what they keep, and what they warn of. */
 @Tag("slow")
@@ -210,22 +209,6 @@ class ApplyPlannerTest {
                 .isInstanceOf(CliFailure.class)
                 .hasMessageStartingWith("f.yaml:2: ")
                 .hasMessageContaining(cause);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "settings: {topic.policy.partitions.max: 8}",
-                "topics: [{name: t, config: {flush.mode: quorum}}]",
-                "acls: [{principal: ann, allow: read, resources: t, host: 10.0.0.0/8}]",
-                "acls: [{principal: ann, allow: write, resources: 'subject:s'}]"
-            })
-    void anOlderClusterRefusesWhatItLacks(String file) {
-        ModelCluster cluster = new ModelCluster();
-        cluster.metadataVersion = 5;
-        assertThatThrownBy(() -> cluster.plan(file, PruneMode.NOTHING))
-                .hasMessageStartingWith("f.yaml:1: ")
-                .hasMessageContaining("metadata upgrade");
     }
 
     @Test

@@ -229,14 +229,14 @@ class ApplyPropertiesTest {
                                 ? new RoleMember(member.role(), user)
                                 : entry)
                         .toList();
-                rightsOf(user, new AclEvaluator(entries, Set.of()), cluster.metadataVersion)
+                rightsOf(user, new AclEvaluator(entries, Set.of()))
                         .forEach(right -> rights.add(user + " " + groups + " " + right));
             }
         }
         return rights;
     }
 
-    private static List<String> rightsOf(String user, AclEvaluator acls, int metadataVersion) {
+    private static List<String> rightsOf(String user, AclEvaluator acls) {
         CallerIdentity who = new CallerIdentity(user, CallerIdentity.Proof.TOKEN, "10.0.0.1");
         List<String> rights = new ArrayList<>();
         for (String name : List.of("topic:a.1", "topic:a.2", "topic:b", "transactional-id:a", "cluster")) {
@@ -248,7 +248,7 @@ class ApplyPropertiesTest {
             }
         }
         if (acls.producerNames()
-                .guarding(who, "a", metadataVersion)
+                .guarding(who, "a")
                 .map(name -> acls.decide(who, Operation.WRITE, name).isAllowed())
                 .orElse(true)) {
             rights.add("the producer name a");

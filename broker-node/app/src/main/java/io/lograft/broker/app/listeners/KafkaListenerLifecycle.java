@@ -22,15 +22,12 @@ import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcTransport;
-import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
-import io.lograft.proto.v1.BrokerEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +60,6 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
     private final List<Reservation> reservations = new ArrayList<>();
     private final List<KafkaListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
-    private final PeerKafkaAddressCache probed = new PeerKafkaAddressCache();
     private volatile List<BrokerAddress> addresses = List.of();
     private volatile boolean isOpen;
     private boolean isStopping;
@@ -220,10 +216,7 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
         String names = session.image()
                 .settings(SettingsOwner.broker(broker.id()))
                 .getOrDefault(NetworkSettingTable.LISTENER_NAMES.key(), "");
-        return inOrderOf(
-                config.network().kafka().names(),
-                List.of(names.split(",")),
-                broker.kafkaAddresses().isEmpty() ? probed.of(broker.ref()) : broker.kafkaAddresses());
+        return inOrderOf(config.network().kafka().names(), List.of(names.split(",")), broker.kafkaAddresses());
     }
 
     /** Orders another broker's addresses like this broker's listeners, matching by name or else by position. */
@@ -239,30 +232,10 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
         return ordered;
     }
 
-    /** Returns this broker's Kafka addresses, for the response to a probe. */
-    public List<BrokerEndpoint> endpoints() {
-        return addresses.stream()
-                .map(own -> BrokerEndpoint.newBuilder()
-                        .setBrokerId(config.brokerId().value())
-                        .setHost(own.host())
-                        .setPort(own.port())
-                        .build())
-                .toList();
-    }
-
-    /**
-     * Keeps this broker's addresses in the metadata, or polls the other brokers if the metadata version cannot store
-     * them.
-     */
-    public void keepAnnounced(EventLoop metadata, PeerCalls peers) {
+    /** Keeps this broker's addresses in the metadata. */
+    public void keepAnnounced(EventLoop metadata) {
         if (!addresses.isEmpty()) {
-            metadata.scheduleEvery(ANNOUNCE_MS, () -> {
-                if (session.image().supports(Feature.KAFKA_ADDRESSES)) {
-                    announce();
-                } else {
-                    probed.refresh(session.image(), peers);
-                }
-            });
+            metadata.scheduleEvery(ANNOUNCE_MS, this::announce);
         }
     }
 

@@ -35,7 +35,6 @@ import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.JournalFlushBatcher;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
@@ -52,7 +51,6 @@ import io.lograft.broker.vitals.DiskProbe;
 import io.lograft.broker.vitals.NetworkThreadInspector;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
@@ -226,11 +224,9 @@ public final class BrokerReplicationStack {
         session.addListener(metadataCopies);
         session.reportLogsFrom(metadataCopies::report);
         startup = new BrokerStartup(
-                session,
-                loop,
-                new BrokerStartup.Parts(hosts, replicas, feed, leaders, metadataCopies),
-                readiness,
-                settings.writeBuffers().dividedAmong(writeBuffers.size()));
+                session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders, metadataCopies), readiness);
+        WriteBufferConfig ofEachDirectory = settings.writeBuffers().dividedAmong(writeBuffers.size());
+        writeBuffers.forEach(pool -> pool.configure(ofEachDirectory));
         relay.attach(startup);
     }
 
@@ -270,8 +266,7 @@ public final class BrokerReplicationStack {
                 settings.replica(),
                 settings.maintenance().recoveryThreads(),
                 new RetentionSchedule(settings.maintenance().retentionCheckMs(), clocks::isTrusted),
-                new JournalFlushBatcher.Settings(
-                        settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
+                settings.journal());
         for (LockedLogDirectory storage : environment.storages().opened()) {
             writeBuffers.add(storage.directory().writeBuffers());
             DiskSpaceBudget diskBudget = new DiskSpaceBudget();

@@ -15,12 +15,9 @@ import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.UnconfirmedLogWatch;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLocation;
-import io.lograft.broker.log.buffer.WriteBufferConfig;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -30,13 +27,11 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,16 +60,11 @@ final class BrokerStartup implements MetadataImageListener {
     private final MetadataCopyKeeper metadataCopies;
     private final BrokerReadiness readiness;
     private final UnconfirmedLogWatch unconfirmedLogs;
-    /** The sizes for each log directory. */
-    private final WriteBufferConfig writeBuffers;
 
     private CompletableFuture<Void> mayJoin;
     private LogConfig logConfig;
     private long brokerEpoch = -1;
     private long unfencedEpoch = -1;
-
-    /** The formats that the log directories have been allowed to write. */
-    private final Set<Feature> allowedFormats = EnumSet.noneOf(Feature.class);
 
     /** The parts of the broker that follow its registration. */
     record Parts(
@@ -84,13 +74,7 @@ final class BrokerStartup implements MetadataImageListener {
             FollowerToLeaderStreams leaders,
             MetadataCopyKeeper metadataCopies) {}
 
-    BrokerStartup(
-            BrokerSession session,
-            EventLoop loop,
-            Parts parts,
-            BrokerReadiness readiness,
-            WriteBufferConfig writeBuffers) {
-        this.writeBuffers = writeBuffers;
+    BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
         this.self = session.registration().id();
         this.session = session;
         this.loop = loop;
@@ -289,12 +273,6 @@ final class BrokerStartup implements MetadataImageListener {
         if (unfencedEpoch >= 0) {
             unconfirmedLogs.imageChanged(image);
         }
-        allowFormat(image, Feature.LOG_INVENTORY, LogDirectory::allowInventoryFile);
-        allowFormat(image, Feature.INVENTORY_CHANGES, LogDirectory::allowInventoryChanges);
-        allowFormat(
-                image,
-                Feature.WRITE_BUFFERS,
-                directory -> directory.writeBuffers().configure(writeBuffers));
         if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
             if (readiness.ready()) {
                 LOG.info("broker {} is ready", self);
@@ -305,12 +283,6 @@ final class BrokerStartup implements MetadataImageListener {
                     own.isEmpty()
                             ? "not registered with the controller yet"
                             : own.get().isLive() ? "no session with the controller" : "fenced by the controller");
-        }
-    }
-
-    private void allowFormat(ClusterImage image, Feature format, Consumer<LogDirectory> allow) {
-        if (unfencedEpoch >= 0 && image.supports(format) && allowedFormats.add(format)) {
-            hosts.onEach(storage -> allow.accept(storage.directory()));
         }
     }
 

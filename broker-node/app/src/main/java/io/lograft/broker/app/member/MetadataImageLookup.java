@@ -34,11 +34,6 @@ public final class MetadataImageLookup implements BrokerClusterView {
     }
 
     @Override
-    public int metadataVersion() {
-        return image.get().metadataVersion();
-    }
-
-    @Override
     public Optional<BrokerEndpoint> endpoint(BrokerId broker) {
         return image.get().broker(broker).map(known -> {
             BrokerAddress at = known.address();

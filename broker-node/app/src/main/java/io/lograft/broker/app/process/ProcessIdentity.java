@@ -20,11 +20,6 @@ public record ProcessIdentity(long pid, long startedAtMs, String startedInBoot) 
     private static final long POLL_NS = 10_000_000L;
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** Creates an identity without a boot id, as earlier versions wrote it. */
-    public ProcessIdentity(long pid, long startedAtMs) {
-        this(pid, startedAtMs, "");
-    }
-
     public static ProcessIdentity of(ProcessHandle process) {
         return new ProcessIdentity(
                 process.pid(),

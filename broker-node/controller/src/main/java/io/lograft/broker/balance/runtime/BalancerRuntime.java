@@ -6,7 +6,6 @@ import io.lograft.broker.balance.BalanceStatus;
 import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.balance.ClusterBalancer;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PlannedMove;
@@ -156,14 +155,9 @@ public final class BalancerRuntime {
                         .orElse(true);
     }
 
-    /**
-     * Collects the brokers' reports, and then continues. None is requested while the cluster may have older brokers,
-     * which cannot report.
-     */
+    /** Collects the brokers' reports, and then continues. */
     private void afterReports(Consumer<Optional<BalancerPort.View>> next) {
-        CompletableFuture<?>[] reports = refreshView()
-                .filter(view -> view.image().supports(Feature.HEALING))
-                .stream()
+        CompletableFuture<?>[] reports = refreshView().stream()
                 .flatMap(view -> view.image().replicaBrokers().stream())
                 .filter(BrokerImage::isLive)
                 .map(broker -> port.report(broker.id())

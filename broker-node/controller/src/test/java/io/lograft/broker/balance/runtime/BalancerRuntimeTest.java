@@ -10,10 +10,8 @@ import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -53,8 +51,8 @@ final class BalancerRuntimeTest implements BalancerPort {
     private ClusterImage image = ClusterImage.empty();
     private boolean isController = true;
 
-    private void form(int version) {
-        Founding.commands("test", version).forEach(this::apply);
+    private void form() {
+        Founding.commands("test").forEach(this::apply);
         for (int id = 1; id <= 4; id++) {
             apply(new MetadataCommand.RegisterBroker(
                     new BrokerId(id), new UUID(1, id), "", new BrokerAddress("host", id, ""), List.of(), true));
@@ -70,7 +68,7 @@ final class BalancerRuntimeTest implements BalancerPort {
 
     @Test
     void healingBeginsThoughNoBrokerEverAnswersAndTheDeadOneIsNotAsked() {
-        form(MetadataVersion.LATEST);
+        form();
         run(20_000);
         assertThat(runtime.lastStatus().orElseThrow().inProgress()).hasSize(3);
         assertThat(commands)
@@ -80,17 +78,8 @@ final class BalancerRuntimeTest implements BalancerPort {
     }
 
     @Test
-    void aClusterThatIsNotUpgradedOnlyGetsAdvice() {
-        form(Feature.HEALING.version() - 1);
-        run(20_000);
-        assertThat(runtime.lastStatus().orElseThrow().moves()).hasSize(3).allMatch(BalanceStatus.Move::isAdvice);
-        assertThat(commands).isEmpty();
-        assertThat(asked).isEmpty();
-    }
-
-    @Test
     void aDeposedControllerStopsAndTurnsQuestionsAway() {
-        form(MetadataVersion.LATEST);
+        form();
         run(4_000);
         isController = false;
         CompletableFuture<BalanceStatus> status = runtime.status();

@@ -7,7 +7,6 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Kafka's three offset checkpoints, in which a log goes by its name. Up to metadata version 8 they hold a directory's
- * inventory, in the form that versions up to 0.6.0 expect, so that form must not change. Afterwards they are only a view
- * for tools.
+ * Kafka's three offset checkpoints, in which a log goes by its name. They are a view for tools. In a directory that is
+ * not converted yet, they hold the inventory:
  *
  * <ul>
  *   <li>A recovery point is the evidence that a log of that name exists.
- *   <li>A move's copy goes by the topic {@code <topic id>~future}. Versions before 0.5.0 know it only by its name, so it
- *       is also listed under that while no log has the name.
+ *   <li>A move's copy goes by the topic {@code <topic id>~future}, or before version 0.5.0 by its name.
  * </ul>
  */
 final class CheckpointsByName {
@@ -54,8 +51,6 @@ final class CheckpointsByName {
     private final FileStore store;
     /** The content of each file, as far as it is certain. */
     private final Map<Kind, Map<TopicPartition, Long>> written = new EnumMap<>(Kind.class);
-    /** The names that any of the files may have. */
-    private final Set<TopicPartition> names = new HashSet<>();
 
     CheckpointsByName(FileStore store) {
         this.store = store;
@@ -65,7 +60,6 @@ final class CheckpointsByName {
     void read() throws IOException {
         for (Kind kind : Kind.values()) {
             written.put(kind, read(store, kind.file));
-            names.addAll(written.get(kind).keySet());
         }
     }
 
@@ -121,41 +115,6 @@ final class CheckpointsByName {
                 .orElse(folder.partition());
     }
 
-    /** Returns true if a file may have an offset under this name. */
-    boolean mayHave(TopicPartition name) {
-        return names.contains(name);
-    }
-
-    /** Writes the files that change, durably. Of two entries with one name, the later counts. */
-    void write(List<InventoryEntry> entries) throws IOException {
-        write(entries, List.of());
-    }
-
-    /**
-     * Writes the entries as they will be after a rename, durably. The former name keeps its offsets for a crash before
-     * the rename, but not its recovery point, which would make the next topic of that name count as lost.
-     */
-    void write(List<InventoryEntry> entries, List<InventoryEntry> formerNames) throws IOException {
-        Set<TopicPartition> remaining = new HashSet<>();
-        for (Kind kind : Kind.values()) {
-            Map<TopicPartition, Long> offsets = offsetsOf(kind, entries);
-            for (InventoryEntry former : formerNames) {
-                offsets.remove(keyOf(former.folder()));
-                if (kind != Kind.RECOVERY_POINTS || former.state() == LogFolder.State.COPY) {
-                    offsets.put(keyOf(former.folder()), kind.offsetIn(former.offsets()));
-                }
-            }
-            offsets.values().removeIf(offset -> offset < 0);
-            names.addAll(offsets.keySet());
-            if (!offsets.equals(written.remove(kind))) {
-                CheckpointFile.replace(store, kind.file, linesOf(offsets));
-            }
-            written.put(kind, offsets);
-            remaining.addAll(offsets.keySet());
-        }
-        names.retainAll(remaining);
-    }
-
     /** Writes the files that change, for tools, without an fsync. */
     void writeView(List<InventoryEntry> entries) throws IOException {
         for (Kind kind : Kind.values()) {
@@ -177,16 +136,13 @@ final class CheckpointsByName {
         }
     }
 
-    private Map<TopicPartition, Long> offsetsOf(Kind kind, List<InventoryEntry> entries) throws IOException {
+    private static Map<TopicPartition, Long> offsetsOf(Kind kind, List<InventoryEntry> entries) {
         Map<TopicPartition, Long> offsets = new TreeMap<>();
         for (InventoryEntry entry : entries) {
             // One line with a space in its topic would make the whole file count as damaged.
-            if (!entry.state().isSetAside() && !entry.folder().name().contains(" ")) {
-                offsets.put(keyOf(entry.folder()), kind.offsetIn(entry.offsets()));
-            }
-            if (entry.state() == LogFolder.State.COPY
-                    && !store.exists(entry.folder().partition().toString())) {
-                offsets.putIfAbsent(entry.folder().partition(), kind.offsetIn(entry.offsets()));
+            if (entry.state() == LogFolder.State.IN_USE
+                    && !entry.folder().name().contains(" ")) {
+                offsets.put(entry.folder().partition(), kind.offsetIn(entry.offsets()));
             }
         }
         offsets.values().removeIf(offset -> offset < 0);

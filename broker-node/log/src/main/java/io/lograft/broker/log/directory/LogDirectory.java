@@ -163,29 +163,16 @@ public final class LogDirectory implements AutoCloseable {
         meta.recordIdentity(newIdentity);
     }
 
-    /**
-     * Converts the directory with the next write of its inventory. Call it only once the cluster cannot go back to a
-     * version that knows only the checkpoints by name.
-     */
-    public void allowInventoryFile() {
-        inventory.allowConversion();
-    }
-
-    /** Lets writes append to the inventory. Call it only once the cluster cannot go back to version 0.7.0. */
-    public void allowInventoryChanges() {
-        inventory.allowAppends();
-    }
-
     public LastStop lastStop() {
         return lastStop;
     }
 
-    /** Returns the pool of the logs' write buffers. Configure it only once the cluster cannot go back to version 0.7.0. */
+    /** Returns the pool of the logs' write buffers. */
     public WriteBufferPool writeBuffers() {
         return writeBuffers;
     }
 
-    /** Removes the mark of the clean stop, durably. Before this nothing may be written. */
+    /** Removes the mark of the clean stop, and converts an older directory, durably. Before this nothing may be written. */
     public void beginWriting() throws IOException {
         isLossKnown = identity().isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
@@ -373,8 +360,7 @@ public final class LogDirectory implements AutoCloseable {
             deleteTree(unfinished);
         }
         LogFolderFiles files = new LogFolderFiles(store, unfinished);
-        files.createEmpty(
-                topicId, mode, inventory.mayAppend() ? OptionalInt.of(name.partition()) : OptionalInt.empty());
+        files.createEmpty(topicId, mode, OptionalInt.of(name.partition()));
         if (inventory.mayListFormerLog(LogFolder.inUse(name))) {
             files.disownCheckpoints();
         }

@@ -31,10 +31,8 @@ import java.util.function.Predicate;
  *   <li>A log is unlisted before its folder is deleted. Only a full disk reverses that order.
  * </ul>
  *
- * <p>A directory stores its inventory in {@link CheckpointsByName} until it is converted, and then in the {@link
- * InventoryFile}. A mark in {@code meta.properties} commits the conversion. Until that is written, both forms are
- * written, and only the older one is read. Both are also written while the metadata version allows a rollback, as it does
- * again after the restore of an older backup.
+ * <p>A directory of Lograft 0.6.0 or earlier has its inventory in {@link CheckpointsByName}. The first write converts it to
+ * an {@link InventoryFile}, and a mark in {@code meta.properties} commits that. No folder is renamed before.
  */
 final class LogInventory {
     /** Up to this many logs, the view by name follows each checkpoint. */
@@ -54,12 +52,10 @@ final class LogInventory {
     /** The entries of the inventory file, until they are compared with the folders. */
     private List<InventoryEntry> stored = List.of();
 
-    /** Whether an inventory file was read, so that a folder which it does not list is new here. */
-    private boolean isIntact;
+    /** Whether the inventory was lost, so that a folder which it does not list need not be new here. */
+    private boolean isLost;
 
     private boolean isSurveyed;
-    private boolean mayConvert;
-    private boolean mayAppend;
 
     /** The entries that have changed since the last write. An empty value stands for an entry that is gone. */
     private final Map<InventoryFile.Key, Optional<InventoryEntry>> changes = new LinkedHashMap<>();
@@ -95,8 +91,8 @@ final class LogInventory {
         InventoryStore.Stored read = files.read();
         stored = read.entries();
         needsRewrite = !read.isCompact();
-        isIntact = read.damaged().size() < 2 || !stored.isEmpty();
-        if (!isIntact) {
+        isLost = read.damaged().size() == 2 && stored.isEmpty();
+        if (isLost) {
             warnings.add(InventoryFile.NAME + " and its copy are missing or damaged, and are rebuilt from the folders;"
                     + " deleted records of a log's first segment may be readable again");
         } else {
@@ -116,7 +112,7 @@ final class LogInventory {
         }
         InventoryComparison result =
                 InventoryComparison.of(meta.hasInventory() ? stored : byName.toEntries(folders), found);
-        if (isIntact) {
+        if (meta.hasInventory() && !isLost) {
             requireOneFolderEach(result.present());
         }
         result.present()
@@ -124,7 +120,7 @@ final class LogInventory {
         missing.addAll(result.missing());
         needsRewrite |= !meta.hasInventory() || !stored.equals(all());
         // The stored entries may be those of an interrupted change, until they are written again.
-        hasStaleEntries = needsRewrite && meta.hasInventory();
+        hasStaleEntries = needsRewrite;
         result.present().stream().filter(InventoryEntry::isUnlisted).forEach(entry -> unwritten.add(entry.folder()));
         isWriteDue = needsRewrite;
         stored = List.of();
@@ -187,7 +183,7 @@ final class LogInventory {
     /** Returns the logs in use to which the inventory has given no checkpoints, unless the inventory itself was lost. */
     synchronized List<InventoryEntry> unlistedLogs() throws IOException {
         return entries(LogFolder.State.IN_USE).stream()
-                .filter(log -> (isIntact || !meta.hasInventory()) && log.isUnlisted())
+                .filter(log -> !isLost && log.isUnlisted())
                 .toList();
     }
 
@@ -204,7 +200,7 @@ final class LogInventory {
     /** Returns true if a new log in this folder might be given the stored checkpoints of a former log. */
     synchronized boolean mayListFormerLog(LogFolder folder) throws IOException {
         survey();
-        return hasStaleEntries || !missing.isEmpty() || (mayBeReadByName() && byName.mayHave(folder.partition()));
+        return hasStaleEntries || !missing.isEmpty();
     }
 
     synchronized void warn(String warning) {
@@ -293,17 +289,8 @@ final class LogInventory {
 
     /** Renames the folder of a closed log or copy, durably. The log keeps its checkpoints, whenever a crash comes. */
     synchronized void rename(InventoryEntry entry, LogFolder to) throws IOException {
-        if (hasStaleEntries || meta.hasInventory()) {
-            // The log is opened again with these checkpoints, and takes them for durable.
-            write();
-        }
-        if (mayBeReadByName()) {
-            needsRewrite = true;
-            List<InventoryEntry> afterwards = all();
-            afterwards.remove(entry);
-            afterwards.add(entry.movedTo(to));
-            byName.write(afterwards, List.of(entry));
-        }
+        // The log is opened again with these checkpoints, and takes them for durable.
+        write();
         try {
             store.rename(entry.folder().name(), to.name());
             store.syncDirectory("");
@@ -325,42 +312,16 @@ final class LogInventory {
 
     // ---- writing
 
-    /** Lets the next write convert the directory. */
-    synchronized void allowConversion() {
-        mayConvert = true;
-    }
-
-    /** Lets later writes append their changes to the inventory file. */
-    synchronized void allowAppends() {
-        mayAppend = true;
-    }
-
-    synchronized boolean mayAppend() {
-        return mayAppend;
-    }
-
-    private boolean mayBeReadByName() {
-        return !meta.hasInventory() || !mayConvert;
-    }
-
-    private boolean isConverting() {
-        return mayConvert && !meta.hasInventory() && meta.identity().isPresent();
-    }
-
     /** Writes all changes, durably. */
     synchronized void write() throws IOException {
         survey();
-        if (changes.isEmpty() && !needsRewrite && !isConverting()) {
+        if (changes.isEmpty() && !needsRewrite) {
             return;
         }
-        if (meta.hasInventory() && (needsRewrite || !mayAppend || !files.tryAppend(changes))) {
+        if (needsRewrite || !files.tryAppend(changes)) {
             files.rewrite(all());
         }
-        if (mayBeReadByName()) {
-            byName.write(all());
-        }
-        if (isConverting()) {
-            files.rewrite(all());
+        if (!meta.hasInventory()) {
             meta.recordInventory();
         }
         changesSinceView = Math.clamp((long) changesSinceView + changes.size(), 1, Integer.MAX_VALUE);

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 /**
  * Reads and writes {@code meta.properties}, which identifies the cluster and the broker that a log directory belongs
  * to. It also marks a directory that is converted to an {@link InventoryFile}. Versions up to 0.6.0 drop that mark when
- * they register, so an inventory that they have not kept up is never read.
+ * they register, so an inventory that they have not kept up is never read. A directory without this file needs no mark.
  */
 final class MetaPropertiesFile {
     private static final String META = "meta.properties";
@@ -30,12 +30,20 @@ final class MetaPropertiesFile {
         this.store = store;
         if (store.exists(META)) {
             parse(AtomicFileIo.readText(store, META));
+        } else {
+            hasInventory = hasInventoryFile(store);
         }
     }
 
     /** Returns true if the directory is marked as converted. It does not verify the file, which may be Kafka's. */
     static boolean isConverted(FileStore store) throws IOException {
-        return AtomicFileIo.readText(store, META).contains("\n" + INVENTORY_KEY + "=");
+        return store.exists(META)
+                ? AtomicFileIo.readText(store, META).contains("\n" + INVENTORY_KEY + "=")
+                : hasInventoryFile(store);
+    }
+
+    private static boolean hasInventoryFile(FileStore store) throws IOException {
+        return store.exists(InventoryFile.NAME) || store.exists(InventoryFile.COPY_NAME);
     }
 
     private void parse(String text) throws IOException {
@@ -70,9 +78,11 @@ final class MetaPropertiesFile {
         identity = Optional.of(newer);
     }
 
-    /** Marks a formatted directory as converted, durably. */
+    /** Marks the directory as converted, durably, once its inventory file is written. */
     void recordInventory() throws IOException {
-        write(identity.orElseThrow(), true);
+        if (identity.isPresent()) {
+            write(identity.get(), true);
+        }
         hasInventory = true;
     }
 

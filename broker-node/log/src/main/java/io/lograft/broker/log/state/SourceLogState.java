@@ -29,7 +29,7 @@ public record SourceLogState(
         Map<Long, Long> producerTimes,
         long cleanedTo,
         long tombstoneHorizonMs) {
-    /** The state of a source that reports none, such as a leader of version 0.5.0. */
+    /** The state of a log that copies no source. */
     public static final SourceLogState UNKNOWN = new SourceLogState(List.of(), 0, Map.of(), 0, 0);
 
     /** Returns true if the source no longer knows the producer of this batch. */

@@ -75,8 +75,6 @@ final class InventoryCostTest {
         MetaPropertiesFile meta = new MetaPropertiesFile(disk);
         meta.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 1));
         LogInventory inventory = new LogInventory(disk, meta);
-        inventory.allowConversion();
-        inventory.allowAppends();
         return inventory;
     }
 

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Creates, checkpoints, renames, moves and deletes logs that share few names and topic ids, and converts their directory
- * on the way. A kill or a power cut comes at a random operation, and a converted directory then suffers one fault. The
+ * Creates, checkpoints, renames, moves and deletes logs that share few names and topic ids. Some starts find an older
+ * directory to convert. A kill or a power cut comes at a random operation, and a converted directory then suffers one fault. The
  * next start must give each log its own last checkpoint, and miss exactly the folder that the fault has taken.
  */
 final class InventoryCrashTest {
@@ -68,7 +68,6 @@ final class InventoryCrashTest {
         private Predicate<InventoryEntry> isExcused = entry -> false;
 
         private LogDirectory directory;
-        private boolean mayConvert;
         private long lastOffset;
         private int lostFolders;
 
@@ -80,31 +79,34 @@ final class InventoryCrashTest {
         }
 
         void runUntilCrash() throws IOException {
+            boolean converts = random.nextInt(3) == 0;
+            if (converts) {
+                directory.close();
+                UnconvertedLogDirectory.make(disk);
+                directory = LogDirectory.open(disk, "boot");
+            }
             // After an I/O error the process is killed, and the page cache stays.
-            disk.failAt(1 + random.nextInt(150), random.nextBoolean() ? Fault.POWER_CUT : Fault.IO_ERROR);
-            while (true) {
-                try {
-                    step();
-                } catch (IOException crash) {
-                    disk.crash(
-                            disk.isPowerless()
-                                    ? List.of(Loss.ALL, Loss.SOME, Loss.NONE).get(random.nextInt(3))
-                                    : Loss.NONE,
-                            random.nextLong());
-                    disk.clearFault();
-                    return;
+            disk.failAt(
+                    1 + random.nextInt(converts ? 50 : 150), random.nextBoolean() ? Fault.POWER_CUT : Fault.IO_ERROR);
+            isExcused = entry -> false;
+            try {
+                if (converts) {
+                    directory.beginWriting();
                 }
+                while (true) {
+                    step();
+                }
+            } catch (IOException crash) {
+                disk.crash(
+                        disk.isPowerless()
+                                ? List.of(Loss.ALL, Loss.SOME, Loss.NONE).get(random.nextInt(3))
+                                : Loss.NONE,
+                        random.nextLong());
+                disk.clearFault();
             }
         }
 
         private void step() throws IOException {
-            mayConvert |= random.nextInt(25) == 0;
-            if (mayConvert) {
-                directory.allowInventoryFile();
-                if (random.nextInt(4) == 0) {
-                    directory.allowInventoryChanges();
-                }
-            }
             isExcused = entry -> false;
             TopicPartition name = NAMES.get(random.nextInt(NAMES.size()));
             TopicId topic = TOPICS.get(random.nextInt(TOPICS.size()));
@@ -113,8 +115,6 @@ final class InventoryCrashTest {
             if (holder.isPresent()) {
                 change(name, holder.get().topic().orElseThrow());
             } else if (log.isPresent()) {
-                isExcused = entry ->
-                        entry.topic().isEmpty() && entry.folder().partition().equals(name);
                 if (log.get().state() == LogFolder.State.COPY) {
                     directory.promoteCopy(log.get(), name);
                 } else {
@@ -178,7 +178,6 @@ final class InventoryCrashTest {
 
         void restart(String when) throws IOException {
             boolean isConverted = new MetaPropertiesFile(disk).hasInventory();
-            assertThat(mayConvert || !disk.exists(InventoryFile.NAME)).as(when).isTrue();
             Optional<TopicId> lost = isConverted ? injectFault() : Optional.empty();
             directory = LogDirectory.open(disk, "boot");
             directory.beginWriting();

@@ -101,7 +101,6 @@ final class ResponseAclFilters {
         }
         return DescribeHealthResponse.newBuilder()
                 .setCluster(cluster(caller, all.getCluster()))
-                .addAllOlderBrokers(all.getOlderBrokersList())
                 .addAllDamagedReplicas(only(all.getDamagedReplicasList(), replica -> caller.maySee(replica.getTopic())))
                 .addAllObservations(all.getObservationsList().stream()
                         .filter(one -> !one.getTopic().isEmpty() && caller.maySee(one.getTopic()))

@@ -19,7 +19,6 @@ import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.access.Subnet;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AlterAccessRequest;
 import io.lograft.proto.v1.AlterAccessResponse;
 import io.lograft.proto.v1.BrokerProtection;
@@ -119,23 +118,18 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         Resource resource = valid(() -> Resource.parse(request.getResource()));
         AclEvaluator acls = authorizer.acls();
         AclEvaluator.AclDecision decision = acls.decide(who, operation, resource);
-        int version = authorizer.image().metadataVersion();
         boolean isFreeName = resource.type() == Resource.Type.TRANSACTIONAL_ID
                 && operation == Operation.WRITE
                 && decision.basis() == AclEvaluator.Basis.RULES
-                && acls.producerNames().guarding(who, resource.name(), version).isEmpty();
-        // A name that is free for named producers is still denied as a transactional id, once there are transactions.
-        boolean isAllowedAsName = isFreeName && !InternalTopic.TRANSACTIONS.isReservedIn(version);
-        String reason = decision.reason();
-        if (isAllowedAsName) {
-            reason = FREE_NAME;
-        } else if (isFreeName && !decision.isAllowed()) {
-            reason = "no ACL allows transactions with this id; but " + FREE_NAME;
-        }
+                && acls.producerNames().guarding(who, resource.name()).isEmpty();
+        // A name that is free for named producers is still denied as a transactional id.
+        String reason = isFreeName && !decision.isAllowed()
+                ? "no ACL allows transactions with this id; but " + FREE_NAME
+                : decision.reason();
         GrpcUnaryResponder.respond(
                 client,
                 ExplainAccessResponse.newBuilder()
-                        .setAllowed(decision.isAllowed() || isAllowedAsName)
+                        .setAllowed(decision.isAllowed())
                         .setEnforced(authorizer.isEnforcing())
                         .setReason(reason)
                         .setSuperUser(decision.basis() == AclEvaluator.Basis.SUPER_USER)

@@ -10,14 +10,12 @@ import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.broker.transport.GrpcUnaryResponder;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
@@ -162,16 +160,10 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         }
         long available =
                 image.replicaBrokers().stream().filter(BrokerImage::isAvailable).count();
-        String later = image.supports(Feature.TOPIC_GROWTH)
-                ? "; it gets the others once they are back"
-                : ", and keeps that number; once they are back: "
-                        + ShellCommand.lograft("partition reassign plan")
-                                .option("--topic", created.getName())
-                                .option("--replication-factor", usual);
         String warning = "topic " + created.getName() + " has " + Amount.of(created.getReplicationFactor(), "replica")
                 + " instead of "
                 + usual + ", as " + available + " of " + Amount.present(known, "broker")
-                + " available" + later;
+                + " available; it gets the others once they are back";
         LOG.warn("{}", warning);
         return created.toBuilder().setWarning(warning).build();
     }

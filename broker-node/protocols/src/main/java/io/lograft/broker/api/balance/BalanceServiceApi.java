@@ -8,7 +8,6 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.BrokerImage;
@@ -80,7 +79,6 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     @Override
     public void rebalanceCluster(RebalanceClusterRequest request, StreamObserver<RebalanceClusterResponse> client) {
         GrpcUnaryResponder.serve(client, () -> {
-            checkVersion();
             checkThrottle(request.getThrottleBytesPerSecond());
             return otherController(request.getIsForwarded())
                     .map(controller -> peers.call(
@@ -122,7 +120,6 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     @Override
     public void setMaintenance(SetMaintenanceRequest request, StreamObserver<SetMaintenanceResponse> client) {
         GrpcUnaryResponder.serve(client, () -> {
-            checkVersion();
             long durationMs = request.getDurationMs();
             if (durationMs < 0 || durationMs > MAINTENANCE_MAX.toMillis()) {
                 throw new RequestFailedException(
@@ -143,7 +140,6 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     @Override
     public void retireBroker(RetireBrokerRequest request, StreamObserver<RetireBrokerResponse> client) {
         GrpcUnaryResponder.serve(client, () -> {
-            checkVersion();
             BrokerImage broker = broker(request.getBrokerId());
             Optional<Retirement> order = request.getCancels() ? Optional.empty() : Optional.of(order(request));
             order.flatMap(wanted -> BrokerRetirementSteps.refusal(broker, wanted, state.voters()))
@@ -181,20 +177,6 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                 .map(BrokerId::new)
                 .flatMap(state.image()::broker)
                 .orElseThrow(() -> PeerCalls.unknown(id));
-    }
-
-    /**
-     * Throws if the metadata version is too old. It is checked here, because an older controller could not give a
-     * useful error.
-     */
-    private void checkVersion() {
-        int version = state.image().metadataVersion();
-        if (!Feature.HEALING.isSupportedAt(version)) {
-            throw new RequestFailedException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "this needs metadata version " + Feature.HEALING.version() + ", and the cluster has " + version
-                            + ". Once all brokers run this version: lograft metadata upgrade");
-        }
     }
 
     private static void checkThrottle(long bytesPerSecond) {

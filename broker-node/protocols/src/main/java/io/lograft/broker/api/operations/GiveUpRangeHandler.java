@@ -6,7 +6,6 @@ import io.lograft.broker.host.repair.GiveUpRequest;
 import io.lograft.broker.monitoring.EventLog;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -58,12 +57,6 @@ public final class GiveUpRangeHandler {
     /** Throws a {@link RequestFailedException} for a request that the metadata rule out. */
     CompletableFuture<GiveUpRangeResponse> handle(GiveUpRangeRequest request) {
         ClusterImage image = state.image();
-        if (!image.supports(Feature.DAMAGED_RANGES)) {
-            throw new RequestFailedException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "giving up a range needs metadata version " + Feature.DAMAGED_RANGES.version()
-                            + ": run `lograft metadata upgrade`");
-        }
         if (request.getOffset() < 0 || request.getEndOffset() <= request.getOffset()) {
             throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,

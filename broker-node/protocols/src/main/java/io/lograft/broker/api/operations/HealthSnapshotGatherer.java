@@ -115,10 +115,6 @@ public final class HealthSnapshotGatherer {
 
     private DescribeHealthResponse unanswered(BrokerRef broker, ErrorCode code) {
         DescribeHealthResponse.Builder part = DescribeHealthResponse.newBuilder();
-        if (code == ErrorCode.UNSUPPORTED_VERSION) {
-            silentSinceMs.remove(broker);
-            return part.addOlderBrokers(broker.id().value()).build();
-        }
         long failedMs = nowMs.getAsLong();
         part.addObservationsBuilder()
                 .setKind(Problem.BROKER_SILENT.name())

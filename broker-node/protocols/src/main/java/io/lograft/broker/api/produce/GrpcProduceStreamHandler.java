@@ -14,7 +14,6 @@ import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.transport.GrpcCallerContext;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ProduceBatch;
@@ -278,8 +277,7 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
     }
 
     private synchronized void finish(ProduceResult.Builder result) {
-        collected.addResults(
-                result.setTakesFirstSequence(Feature.SEQUENCE_GAPS.isSupportedAt(cluster.metadataVersion())));
+        collected.addResults(result.setTakesFirstSequence(true));
         ended();
     }
 

@@ -136,7 +136,7 @@ record QueueAdminGrpcHandler(
                         .putAllSettings(settingsView.settings(image, queue))
                         .setMetadataIndex(image.index())
                         .setCoordinator(settingsView.state().self().value())
-                        .setRedrives(QueueRedriveHandler.isServedIn(image))
+                        .setRedrives(true)
                         .setPreparesDeadLetterTopic(true)
                         .putAllDeadLetterTopicNeeds(deadLetters.topics().requiredChanges(queue, topics.topics()))
                         .build();

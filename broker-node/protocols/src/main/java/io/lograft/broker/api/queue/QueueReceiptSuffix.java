@@ -1,6 +1,5 @@
 package io.lograft.broker.api.queue;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.TopicId;
@@ -18,9 +17,10 @@ final class QueueReceiptSuffix {
 
     private QueueReceiptSuffix() {}
 
-    /** Returns the suffix for leases in this topic. It is empty while an older broker may have to read it. */
+    /** Returns the suffix for leases in this topic. */
     static String of(ClusterImage image, TopicId topic) {
-        return image.supports(Feature.TOPIC_INCARNATIONS) ? ofPresent(image, topic) : "";
+        return "@" + topic + "."
+                + image.topic(topic).map(TopicImage::incarnation).orElse(-1);
     }
 
     /** Returns the member's id without any suffix, or empty if the suffix is of another topic or incarnation. */
@@ -29,13 +29,8 @@ final class QueueReceiptSuffix {
         if (!suffix.find()) {
             return Optional.of(suffixed);
         }
-        return suffix.group().equals(ofPresent(image, topic))
+        return suffix.group().equals(of(image, topic))
                 ? Optional.of(suffixed.substring(0, suffix.start()))
                 : Optional.empty();
-    }
-
-    private static String ofPresent(ClusterImage image, TopicId topic) {
-        return "@" + topic + "."
-                + image.topic(topic).map(TopicImage::incarnation).orElse(-1);
     }
 }

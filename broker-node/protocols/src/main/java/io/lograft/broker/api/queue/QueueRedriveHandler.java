@@ -13,7 +13,6 @@ import io.lograft.broker.queue.runtime.RedriveMessageCodec;
 import io.lograft.broker.queue.runtime.RedriveRunner;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.FreshMetadataBarrier;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -36,21 +35,11 @@ import java.util.concurrent.CompletableFuture;
  */
 public record QueueRedriveHandler(
         BrokerQueueService queues, RedriveRunner runner, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {
-    static boolean isServedIn(ClusterImage image) {
-        return image.supports(Feature.BROKER_REDRIVES);
-    }
-
     /** {@code described} is the queue with all its topics, also those that the caller may not see. */
     CompletableFuture<RedriveQueueResponse> redrive(
             Optional<Caller> caller, RedriveQueueRequest request, DescribeQueueResponse described, ClusterImage image) {
         String queue = request.getQueue();
         String name = described.getSettingsOrDefault(QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key(), "");
-        if (!isServedIn(image)) {
-            throw GrpcErrors.exception(
-                    ErrorCode.INVALID_REQUEST,
-                    "RedriveQueue needs metadata version " + Feature.BROKER_REDRIVES.version()
-                            + ": run lograft metadata upgrade");
-        }
         if (name.isEmpty()) {
             throw GrpcErrors.exception(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
         }

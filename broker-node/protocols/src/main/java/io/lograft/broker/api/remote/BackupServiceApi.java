@@ -8,7 +8,6 @@ import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -66,12 +65,6 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
         ClusterImage image = parts.image().get();
         BrokerId writer =
                 image.taskOwner().orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no broker is live"));
-        if (!image.supports(Feature.RESTORE_POINTS)) {
-            throw GrpcErrors.exception(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "restore points need metadata version " + Feature.RESTORE_POINTS.version()
-                            + ", and this cluster has " + image.metadataVersion() + "; run: lograft metadata upgrade");
-        }
         if (!writer.equals(self) && !request.getIsForwarded()) {
             return peers.call(
                     writer,

@@ -3,11 +3,9 @@ package io.lograft.broker.kafka.cluster;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.metadata.command.Feature;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -22,31 +20,19 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
     /**
      * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
      * 25 is Kafka 4.0: it has KIP-848 groups and no streams groups, and tools know its number. It has nothing to do with
-     * Lograft's own metadata version. Without {@code kraft.version}, clients take that feature to be off.
+     * Lograft's own metadata version. Level 2 of {@code transaction.version} lets producers use flow V2 (KIP-890).
+     * Without {@code kraft.version}, clients take that feature to be off.
      */
-    private static final Map<String, Short> FEATURES =
-            new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
-
-    /** Level 2 lets producers use flow V2 (KIP-890). */
-    private static final short TRANSACTION_VERSION = 2;
-
-    private static final short SHARE_VERSION = 1;
-
-    /** Announced only once the cluster can store transactions. */
-    private static final Set<ApiKeys> TRANSACTION_APIS = Set.of(
-            ApiKeys.ADD_PARTITIONS_TO_TXN,
-            ApiKeys.ADD_OFFSETS_TO_TXN,
-            ApiKeys.TXN_OFFSET_COMMIT,
-            ApiKeys.END_TXN,
-            ApiKeys.DESCRIBE_TRANSACTIONS,
-            ApiKeys.WRITE_TXN_MARKERS);
+    private static final Map<String, Short> FEATURES = new TreeMap<>(Map.of(
+            "metadata.version", (short) 25,
+            "group.version", (short) 1,
+            "share.version", (short) 1,
+            "transaction.version", (short) 2));
 
     private final KafkaMetadataView cluster;
     private final Set<ApiKeys> served;
-    private final BooleanSupplier hasTransactions;
 
-    public ApiVersionsHandler(KafkaMetadataView cluster, Set<ApiKeys> served, BooleanSupplier hasTransactions) {
-        this.hasTransactions = hasTransactions;
+    public ApiVersionsHandler(KafkaMetadataView cluster, Set<ApiKeys> served) {
         this.cluster = cluster;
         this.served = served;
     }
@@ -62,14 +48,9 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
             // The client retries with a version from this response.
             response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
-        // The Java client accepts new features only with a higher epoch. So the epoch is read first, and is never newer
-        // than the features.
+        // The Java client accepts new features only with a higher epoch.
         response.setFinalizedFeaturesEpoch(cluster.image().metadataVersion());
-        boolean isTransactional = hasTransactions.getAsBoolean();
         for (ApiKeys api : served) {
-            if (!isTransactional && TRANSACTION_APIS.contains(api)) {
-                continue;
-            }
             api.toApiVersionForApiResponse(false, ApiMessageType.ListenerType.BROKER)
                     .ifPresent(range -> response.apiKeys()
                             .add(new ApiVersion()
@@ -78,13 +59,6 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
                                     .setMaxVersion(KafkaRequestContext.highestVersion(api))));
         }
         FEATURES.forEach((name, level) -> addFeature(response, name, level));
-        if (isTransactional) {
-            addFeature(response, "transaction.version", TRANSACTION_VERSION);
-        }
-        // The requests of share groups are announced before that, so that their refusal can name the upgrade.
-        if (cluster.image().supports(Feature.QUEUES)) {
-            addFeature(response, "share.version", SHARE_VERSION);
-        }
         call.respond(response);
     }
 

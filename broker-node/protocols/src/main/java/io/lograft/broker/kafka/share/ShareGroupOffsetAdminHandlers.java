@@ -13,7 +13,6 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.broker.queue.service.ShareGroupService;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -134,9 +133,7 @@ public final class ShareGroupOffsetAdminHandlers {
                 .map(PartitionImage::leaderEpoch)
                 .orElse(-1);
         var described = new DescribeShareGroupOffsetsResponsePartition();
-        if (cluster.image().supports(Feature.UNFINISHED_QUEUE_RECORDS)) {
-            UnfinishedQueueRecordsTag.add(described, report.unfinished());
-        }
+        UnfinishedQueueRecordsTag.add(described, report.unfinished());
         return described
                 .setPartitionIndex(number)
                 .setStartOffset(status.startOffset())

@@ -325,9 +325,8 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
                 ? Errors.INVALID_REQUEST
                 : Errors.forCode(results.getFirst().errorCode());
         if (error != Errors.NONE) {
-            throw MirrorFailures.ofSource(
-                    refusal(error, "the list of users")
-                            + ". It must be a Lograft 0.5.0 or later, where the mirror's user has an ACL for alter on the cluster");
+            throw MirrorFailures.ofSource(refusal(error, "the list of users")
+                    + ". It must be a Lograft cluster, where the mirror's user has an ACL for alter on the cluster");
         }
         try {
             return AclAndUserExportCodec.read(results.getFirst().configs());

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs the rejection of a transactional Kafka producer, and chooses an error that stops the producer from retrying. A
- * producer is rejected when a limit is reached, or while the cluster cannot store transactions, for example until
- * {@code lograft metadata upgrade} has been run. Thread-safe.
+ * producer is rejected when a limit is reached, or while a user's topic has the name of the topic for transactions.
+ * Thread-safe.
  */
 public final class TransactionRejectionReporter {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRejectionReporter.class);

@@ -32,7 +32,6 @@ import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -79,11 +78,6 @@ final class LeaderOffsetsTest {
     private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private PartitionLeaderLookup.NotLeaderError known = new NothingElse().notLeaderError(ORDERS);
     private final BrokerClusterView facts = new BrokerClusterView() {
-        @Override
-        public int metadataVersion() {
-            return MetadataVersion.LATEST;
-        }
-
         @Override
         public Optional<BrokerEndpoint> endpoint(BrokerId broker) {
             return Optional.empty();

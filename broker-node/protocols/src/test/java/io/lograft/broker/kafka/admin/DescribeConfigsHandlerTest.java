@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.TopicId;
@@ -35,9 +34,9 @@ final class DescribeConfigsHandlerTest {
     @ParameterizedTest
     @ValueSource(bytes = {KafkaProtocolConstants.TOPIC_CONFIG, KafkaProtocolConstants.GROUP_CONFIG})
     void describedConfigsAreAcceptedByAlterConfigsAtEachMetadataVersion(byte type) {
-        broker.useVersion(Feature.EXTENDED_SETTINGS.version());
+        broker.useVersion(MetadataVersion.OLDEST_SERVED);
         broker.metadata().topic(new TopicId(9, 9), NAME, 1);
-        for (int version = Feature.EXTENDED_SETTINGS.version(); version <= MetadataVersion.LATEST; version++) {
+        for (int version = MetadataVersion.OLDEST_SERVED; version <= MetadataVersion.LATEST; version++) {
             broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(version));
             AlterConfigsRequestData request = new AlterConfigsRequestData().setValidateOnly(true);
             request.resources().add(described(type));

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -65,23 +62,14 @@ final class ApiVersionsTest {
     }
 
     @Test
-    void transactionsAreAnnouncedAfterTheUpgradeWithAHigherEpoch() {
-        broker.useVersion(Feature.TRANSACTIONS.version() - 1);
+    void theFeaturesOfKafkaAreAnnounced() {
         ApiVersionsResponseData answer = ask(null, -1);
 
         assertThat(answer.finalizedFeaturesEpoch()).isNotNegative();
         assertThat(answer.finalizedFeatures().stream().map(each -> each.name() + "=" + each.maxVersionLevel()))
-                .containsExactly("group.version=1", "metadata.version=25");
-        assertThat(answer.supportedFeatures()).hasSize(2);
-        assertThat(answer.apiKeys().find(ApiKeys.END_TXN.id)).isNull();
-
-        broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        ApiVersionsResponseData after = ask(null, -1);
-
-        assertThat(after.finalizedFeaturesEpoch()).isGreaterThan(answer.finalizedFeaturesEpoch());
-        assertThat(after.finalizedFeatures().find("transaction.version").maxVersionLevel())
-                .isEqualTo((short) 2);
-        assertThat(after.apiKeys().find(ApiKeys.END_TXN.id).maxVersion()).isEqualTo((short) 5);
+                .containsExactly("group.version=1", "metadata.version=25", "share.version=1", "transaction.version=2");
+        assertThat(answer.supportedFeatures()).hasSize(4);
+        assertThat(answer.apiKeys().find(ApiKeys.END_TXN.id).maxVersion()).isEqualTo((short) 5);
     }
 
     private String clusterId() {

@@ -229,7 +229,7 @@ final class RackFetchTest {
     }
 
     @Test
-    void theLeaderDoesNotNameAFollowerOfAnOlderVersion() {
+    void theLeaderDoesNotNameAFollowerThatServesNoConsumers() {
         announceOthersAddress();
         beFollowed(FollowerReadState.REFUSED);
 

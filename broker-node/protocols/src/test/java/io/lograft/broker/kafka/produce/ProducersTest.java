@@ -11,13 +11,17 @@ import io.lograft.broker.kafka.transaction.TransactionRejectionReporter;
 import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TimestampRules;
-import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.TopicId;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -78,8 +82,15 @@ final class ProducersTest {
     }
 
     @Test
-    void beforeTheUpgradeATransactionalProducerGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
-        broker.useVersion(Feature.TRANSACTIONS.version() - 1);
+    void aTransactionalProducerThatCannotBeServedGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
+        broker.metadata()
+                .apply(List.of(new MetadataRecord.TopicRecord(
+                        new TopicId(9, 9),
+                        InternalTopic.TRANSACTIONS.topicName(),
+                        1,
+                        FlushMode.COMMIT,
+                        new TreeMap<>(),
+                        false)));
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger(TransactionRejectionReporter.class);
@@ -93,7 +104,7 @@ final class ProducersTest {
             assertThat(Errors.forCode(old.errorCode())).isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
             assertThat(Errors.forCode(newer.errorCode())).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
             assertThat(List.of(old.errorMessage(), newer.errorMessage()))
-                    .allMatch(message -> message.contains("lograft metadata upgrade"));
+                    .allMatch(message -> message.contains("a user's topic is named"));
             assertThat(lines.list.stream().map(ILoggingEvent::getFormattedMessage))
                     .singleElement()
                     .asString()

@@ -6,7 +6,6 @@ import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
-import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
@@ -40,15 +39,6 @@ final class ShareGroupRequestsTest {
     @AfterEach
     void stop() {
         broker.close();
-    }
-
-    @Test
-    void beforeTheUpgradeAMemberFailsWithTheCommandToRun() {
-        broker.useVersion(Feature.QUEUES.version() - 1);
-        ShareGroupHeartbeatResponseData answer = heartbeat(0);
-
-        assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
-        assertThat(answer.errorMessage()).contains("lograft metadata upgrade");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.lograft.broker.host.repair;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -15,10 +14,8 @@ import java.util.Optional;
  * @param reachable the sources to ask, in this order
  * @param down the sources that cannot be asked now
  * @param standIns the live in-sync replicas, if writes could continue on them without this replica; otherwise none
- * @param acceptPlaceholders whether the metadata version lets followers copy a damaged range
  */
-public record RepairSources(
-        List<RepairSource> reachable, List<RepairSource> down, List<BrokerId> standIns, boolean acceptPlaceholders) {
+public record RepairSources(List<RepairSource> reachable, List<RepairSource> down, List<BrokerId> standIns) {
     /**
      * Returns the sources of a broker's replica, or empty if its partition is deleted. Any broker may have a kept copy, because the
      * metadata does not tell where replicas were before.
@@ -46,10 +43,7 @@ public record RepairSources(
                     .toList();
             int minimum = image.hostedTopic(id.topic()).orElseThrow().effectiveMinIsr(partition);
             return new RepairSources(
-                    List.copyOf(reachable),
-                    List.copyOf(down),
-                    inSync.size() >= minimum ? inSync : List.of(),
-                    image.supports(Feature.DAMAGED_RANGES));
+                    List.copyOf(reachable), List.copyOf(down), inSync.size() >= minimum ? inSync : List.of());
         });
     }
 

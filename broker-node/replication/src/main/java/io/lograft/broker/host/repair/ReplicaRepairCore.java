@@ -153,8 +153,7 @@ public final class ReplicaRepairCore {
         }
         boolean isGraceOver = nowMs >= graceEndMs;
         if (isGraceOver || (search.doubtful().isEmpty() && !search.hasUnusableCopy())) {
-            if (now.sources().acceptPlaceholders()
-                    && !DamagedRange.merged(damage.unavailable()).equals(search.unfilled())) {
+            if (!DamagedRange.merged(damage.unavailable()).equals(search.unfilled())) {
                 due.add(new RepairStep.MarkUnavailable(search.unfilled()));
             }
             if (damage.holdsWrites()) {

@@ -2,14 +2,12 @@ package io.lograft.broker.host.repair;
 
 import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.directory.SetAsideLogs;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.Deletion;
-import io.lograft.model.PartitionId;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -65,10 +63,7 @@ public final class SetAsideLogPolicy {
             return new Step.Wait();
         }
         if (state != LogFolder.State.UNCLAIMED) {
-            return partition
-                    .<Step>map(Step.Review::new)
-                    .orElseGet(() ->
-                            keepsUnclaimed(image) ? new Step.Become(LogFolder.State.UNCLAIMED) : new Step.Delete());
+            return partition.<Step>map(Step.Review::new).orElseGet(() -> new Step.Become(LogFolder.State.UNCLAIMED));
         }
         if (Duration.ofSeconds(log.folder().number() + 1).toMillis() > expiredUpToMs) {
             return new Step.Wait();
@@ -85,16 +80,6 @@ public final class SetAsideLogPolicy {
                 && partition.get().isReplica(self)
                 && !wasRestored(log, image);
         return new Step.Become(wasReplaced ? LogFolder.State.KEPT : LogFolder.State.REMOVED);
-    }
-
-    /** Returns true if a log that the metadata merely lacks is set aside. Version 0.6.0 would never delete its folder. */
-    public static boolean keepsUnclaimed(ClusterImage image) {
-        return image.supports(Feature.UNCLAIMED_LOGS) || isPaused(image);
-    }
-
-    /** Returns true if the log of a removed replica is set aside. Version 0.5.0 would never delete its folder. */
-    public static boolean keepsRemoved(ClusterImage image, PartitionId id) {
-        return image.hostedPartition(id).isPresent() && (image.supports(Feature.DAMAGED_RANGES) || isPaused(image));
     }
 
     /** Returns true if a restore of the metadata has brought an unclaimed log's partition back, for its election. */

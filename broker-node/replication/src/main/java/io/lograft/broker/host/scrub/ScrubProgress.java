@@ -21,9 +21,8 @@ public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass) {
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(Long.toString(beganMs), Long.toString(endedMs)));
-        // Version 0.5.0 requires the last field.
         pass.ifPresent(point ->
-                lines.add("pass " + point.id().topic() + " " + point.id().partition() + " " + point.offset() + " 0"));
+                lines.add("pass " + point.id().topic() + " " + point.id().partition() + " " + point.offset()));
         return lines;
     }
 

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +35,6 @@ public final class JournalFlushBatcher {
     /** Few, so that the journal's own fsyncs do not queue behind those of a thousand segments. */
     private static final int RELEASE_THREADS = 4;
 
-    /**
-     * How a broker uses its journals.
-     *
-     * @param isAllowed false while a broker that cannot read a journal may still be started on the directory
-     */
-    public record Settings(JournalConfig config, BooleanSupplier isAllowed) {}
-
     /** A partition's round, which has a {@link PartitionFlushRound#journalWrite}. */
     record Round(PartitionFlushScheduler owner, PartitionFlushRound round) {
         JournalWrite write() {
@@ -50,7 +42,7 @@ public final class JournalFlushBatcher {
         }
     }
 
-    private final Settings settings;
+    private final JournalConfig config;
     private final ReplicaDependencies dependencies;
     private final Runnable aging;
     private volatile Optional<WriteAheadJournal> journal = Optional.empty();
@@ -59,15 +51,15 @@ public final class JournalFlushBatcher {
     private final Deque<Round> waiting = new ArrayDeque<>();
     private boolean isWriting;
 
-    public JournalFlushBatcher(Settings settings, ReplicaDependencies dependencies) {
-        this.settings = settings;
+    public JournalFlushBatcher(JournalConfig config, ReplicaDependencies dependencies) {
+        this.config = config;
         this.dependencies = dependencies;
         this.aging = NonOverlappingTask.on(dependencies.threads().journal(), this::ageNow);
     }
 
     /** Opens the journal. Must be called once, before the directory's replicas start. */
     public void begin(LogDirectory directory) throws IOException {
-        journal = directory.beginJournal(settings.config().sizeBytes());
+        journal = directory.beginJournal(config.sizeBytes());
         if (directory.hasTooManyJournals()) {
             LOG.warn(
                     "{} keeps the journals of many crashes, so each log has its own fsyncs until the next start",
@@ -77,7 +69,7 @@ public final class JournalFlushBatcher {
 
     /** Returns the journal, or empty while the logs must fsync their segments directly. */
     Optional<WriteAheadJournal> usable() {
-        return settings.isAllowed().getAsBoolean() ? journal : Optional.empty();
+        return journal;
     }
 
     // ---- rounds

@@ -24,12 +24,12 @@ final class ReplicaRepairCoreTest {
 
     private final ReplicaRepairCore core = new ReplicaRepairCore();
     private KnownDamage damage = new KnownDamage(List.of(RANGE), List.of(), List.of());
-    private RepairSources sources = new RepairSources(List.of(FIRST), List.of(), List.of(PEER), true);
+    private RepairSources sources = new RepairSources(List.of(FIRST), List.of(), List.of(PEER));
     private long nowMs;
 
     @Test
     void aRangeIsPiecedTogetherFromAllSources() {
-        sources = new RepairSources(List.of(FIRST, SECOND), List.of(), List.of(), true);
+        sources = new RepairSources(List.of(FIRST, SECOND), List.of(), List.of());
         round(new RepairBatchPolicy.Missing(16));
         answer(10, SECOND, new RepairBatchPolicy.Usable(List.of(), 13));
         answer(13, SECOND, new RepairBatchPolicy.Missing(30));
@@ -52,23 +52,16 @@ final class ReplicaRepairCoreTest {
 
     @Test
     void aReplicaThatIsDownIsAwaitedOnlyForTheGracePeriodAndAskedWhenItReturns() {
-        sources = new RepairSources(List.of(FIRST), List.of(SECOND), List.of(), true);
+        sources = new RepairSources(List.of(FIRST), List.of(SECOND), List.of());
         round(new RepairBatchPolicy.Missing(20));
         assertThat(next()).isEmpty();
         nowMs += ReplicaRepairCore.GRACE_MS;
         round(new RepairBatchPolicy.Missing(20));
         assertThat(next()).contains(new RepairStep.MarkUnavailable(List.of(RANGE)));
         assertThat(next()).isEmpty();
-        sources = new RepairSources(List.of(FIRST, SECOND), List.of(), List.of(), true);
+        sources = new RepairSources(List.of(FIRST, SECOND), List.of(), List.of());
         round(new RepairBatchPolicy.Missing(20));
         assertThat(next()).contains(new RepairStep.Fill(10, SECOND));
-    }
-
-    @Test
-    void followersGetNoPlaceholderBeforeTheMetadataVersionAllowsIt() {
-        sources = new RepairSources(List.of(FIRST), List.of(), List.of(), false);
-        round(new RepairBatchPolicy.Missing(20));
-        assertThat(next()).isEmpty();
     }
 
     @Test
@@ -111,7 +104,7 @@ final class ReplicaRepairCoreTest {
     void aPeerThatCanNoLongerStandInAllowsNoRefill() {
         verifyHalf();
         core.peerVerified(200, 200);
-        sources = new RepairSources(List.of(FIRST), List.of(), List.of(), true);
+        sources = new RepairSources(List.of(FIRST), List.of(), List.of());
         assertThat(next()).contains(new RepairStep.TransferLeadership());
         failToRebuild();
         assertThat(next()).isEmpty();
@@ -119,7 +112,7 @@ final class ReplicaRepairCoreTest {
 
     @Test
     void onlyASearchThatBeganAfterTheRequestDecidesAboutGivingUp() {
-        sources = new RepairSources(List.of(FIRST), List.of(SECOND), List.of(), true);
+        sources = new RepairSources(List.of(FIRST), List.of(SECOND), List.of());
         round(new RepairBatchPolicy.Missing(20));
         core.requestGiveUp();
         round(new RepairBatchPolicy.Missing(20));

@@ -7,10 +7,8 @@ import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.BrokerSettings;
@@ -34,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TopicPolicyGuardTest {
     private static final BrokerId THIRD = new BrokerId(3);
 
-    private final FuzzedMetadata world = worldAt(MetadataVersion.LATEST);
+    private final FuzzedMetadata world = withThirdBroker();
     private final MetadataCommandSubmitter controller = world::submit;
     private final TopicAdminService topics =
             new TopicAdminService(controller, ConfiguredTopicDefaults.STANDARD, world::image);
@@ -383,34 +381,18 @@ final class TopicPolicyGuardTest {
     }
 
     @Test
-    void aReservationWaitsForItsMetadataVersion() {
-        FuzzedMetadata older = worldAt(Feature.TOPIC_INCARNATIONS.version() - 1);
-
-        assertThat(change(older::submit, SettingsOwner.ALL_BROKERS, "topic.policy.reserve.deleted.pattern", ".*")
-                        .message())
-                .contains("metadata version 8");
-    }
-
-    @Test
-    void aPolicyIsForAllBrokersAndWaitsForTheUpgrade() {
-        FuzzedMetadata older = worldAt(Feature.TOPIC_POLICIES.version() - 1);
-        MetadataCommandSubmitter toOlder = older::submit;
-
+    void aPolicyIsForAllBrokers() {
         assertThat(change(controller, SettingsOwner.broker(new BrokerId(1)), "topic.policy.replicas.min", "2")
                         .message())
                 .contains("only be changed for all brokers");
-        assertThat(change(toOlder, SettingsOwner.ALL_BROKERS, "topic.policy.replicas.min", "2")
-                        .message())
-                .contains("metadata version 7");
     }
 
-    private static FuzzedMetadata worldAt(int version) {
+    private static FuzzedMetadata withThirdBroker() {
         FuzzedMetadata made = new FuzzedMetadata();
         made.submit(new MetadataCommand.RegisterBroker(
                 THIRD, new UUID(0, 3), "", new BrokerAddress("host-3", 7400, ""), List.of(), true));
         made.submit(new MetadataCommand.UnfenceBroker(
                 made.image().brokers().get(THIRD).ref(), List.of()));
-        made.useVersion(version);
         return made;
     }
 
