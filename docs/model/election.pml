@@ -263,7 +263,7 @@ inline leaveOldEpoch(set) {
     awaited = (((set) & (awaited | committer)) != 0 -> 0 : awaited)
 }
 
-/* ---- the controller [CurrentPartitionChangeBuilder, LeaderAndIsrSelector] */
+/* ---- the controller [PartitionChangeBuilder, LeaderAndIsrSelector] */
 
 inline changeIsr(next) {
 #ifdef M_FORMER_MEMBERS_DROPPED
@@ -335,7 +335,7 @@ inline win(b, set) {
 #define REPORTERS MEMBERS
 #endif
 
-/* The controller takes the report of a restarted replica [CurrentPartitionChangeBuilder.markLost]. */
+/* The controller takes the report of a restarted replica [PartitionChangeBuilder.markLost]. */
 inline takeReport(b, hasTail) {
     if
     :: HAS(MEMBERS, b) && IS_IN_GAP(log[b]) ->
@@ -546,7 +546,7 @@ inline commit(records) {
     flush(witnesses, end); \
     printf("broker %d stops reading the metadata, and waits for the set %d to commit %d records\n", leader, awaited, end) }
 
-/* ---- proposals [IsrPolicy, IsrConfirmationPolicy, CurrentPartitionChangeBuilder.acceptProposal] */
+/* ---- proposals [IsrPolicy, IsrConfirmationPolicy, PartitionChangeBuilder.acceptProposal] */
 
 #define CONFIRMS(set, quorum) ((quorum) -> (set) == replicas : SIZE(set) >= MINIMUM)
 

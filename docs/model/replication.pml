@@ -341,7 +341,7 @@ inline checkLaterLeaders(b) {
     assert(!IS_LEADING(2) || seenLeaderEpoch[2] <= seenLeaderEpoch[b] || HAS_COMMITTED_BY(2, b))
 }
 
-/* ---- the controller's decisions [CurrentPartitionChangeBuilder, LeaderAndIsrSelector] */
+/* ---- the controller's decisions [PartitionChangeBuilder, LeaderAndIsrSelector] */
 
 inline beginDraft() {
     oldLeader = leader;
@@ -365,7 +365,7 @@ inline changeIsr(next) {
     isr = next
 }
 
-/* The former members are no longer needed [CurrentPartitionChangeBuilder.acceptProposal]. */
+/* The former members are no longer needed [PartitionChangeBuilder.acceptProposal]. */
 inline confirm(members) {
     isr = members;
     eligible = 0;

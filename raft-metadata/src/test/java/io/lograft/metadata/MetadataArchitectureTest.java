@@ -10,7 +10,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Arrays;
 
-/** Which package may use what: {@code ratis -> codec, control -> placement -> image -> command -> setting -> model}. */
+/** Which package may use what: {@code ratis -> codec, legacy -> control -> placement -> image -> command -> setting -> model}. */
 @ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
 final class MetadataArchitectureTest {
@@ -24,6 +24,7 @@ final class MetadataArchitectureTest {
     private static final String IMAGE = "io.lograft.metadata.image..";
     private static final String PLACEMENT = "io.lograft.metadata.placement";
     private static final String CONTROL = "io.lograft.metadata.control..";
+    private static final String LEGACY = "io.lograft.metadata.legacy";
     private static final String CODEC = "io.lograft.metadata.codec..";
 
     @ArchTest
@@ -49,6 +50,20 @@ final class MetadataArchitectureTest {
             only(CONTROL, JAVA, "java.time", COLLECTIONS, MODEL, SETTING, COMMAND, ACCESS, IMAGE, PLACEMENT);
 
     @ArchTest
+    static final ArchRule LEGACY_USES_CONTROL = only(LEGACY, JAVA, COLLECTIONS, MODEL, COMMAND, IMAGE, CONTROL);
+
+    /** The rules of old metadata versions serve only the replay of old logs. */
+    @ArchTest
+    static final ArchRule ONLY_THE_DECIDER_KNOWS_LEGACY = noClasses()
+            .that()
+            .resideOutsideOfPackage(LEGACY)
+            .and()
+            .doNotHaveSimpleName("LogEntryDecider")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(LEGACY);
+
+    @ArchTest
     static final ArchRule CODEC_USES_COMMAND = only(
             CODEC,
             JAVA,
@@ -65,7 +80,7 @@ final class MetadataArchitectureTest {
     @ArchTest
     static final ArchRule NO_CONCURRENCY_IN_CORES = noClasses()
             .that()
-            .resideInAnyPackage(SETTING, COMMAND, IMAGE, PLACEMENT, CONTROL, CODEC)
+            .resideInAnyPackage(SETTING, COMMAND, IMAGE, PLACEMENT, CONTROL, LEGACY, CODEC)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.concurrent..");

@@ -82,25 +82,8 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
      * @param lastUnfencedEpoch the broker's last unfenced epoch before this registration
      */
     public BrokerDirectories afterRegistration(List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
-        List<Offline> kept = new ArrayList<>();
-        for (Offline known : offline) {
-            if (!isComplete || now.contains(known.id())) {
-                kept.add(known);
-            }
-        }
-        for (DirectoryId former : usable) {
-            boolean isKnown = kept.stream().anyMatch(known -> known.id().equals(former));
-            if (!isComplete && !isKnown && !now.contains(former)) {
-                kept.add(new Offline(former, lastUnfencedEpoch));
-            }
-        }
-        return new BrokerDirectories(now, List.of(), kept);
-    }
-
-    /** Returns the state after a registration like {@link #afterRegistration}, but with the removed directories. */
-    public BrokerDirectories afterRegistrationWithRemoved(
-            List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
-        List<Offline> known = afterRegistration(now, false, lastUnfencedEpoch).offline.stream()
+        List<DirectoryId> gone = usable.stream().filter(id -> !now.contains(id)).toList();
+        List<Offline> known = afterReport(gone, List.of(), lastUnfencedEpoch).offline.stream()
                 .map(each -> new Offline(
                         each.id(),
                         each.lastUnfencedEpoch(),

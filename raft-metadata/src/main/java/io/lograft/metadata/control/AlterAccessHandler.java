@@ -1,8 +1,6 @@
 package io.lograft.metadata.control;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.access.AccessRule;
-import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
 import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.MetadataCommand;
@@ -10,7 +8,6 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,12 +32,7 @@ final class AlterAccessHandler {
                 return MetadataCommandResult.refused(
                         ErrorCode.INVALID_REQUEST, "the " + password + " lacks a valid salt or key");
             }
-            if (entry instanceof AccessRule rule
-                    && rule.resource().type() == Resource.Type.SUBJECT
-                    && !InternalTopic.SCHEMAS.isReservedIn(image.metadataVersion())) {
-                return MetadataCommandResult.refused(
-                        ErrorCode.UNSUPPORTED_VERSION, "ACLs on " + InternalTopic.SCHEMAS.refusalBeforeUpgrade());
-            }
+
             if (entry.equals(present.get(entry.key()))) {
                 records.remove(entry.key());
             } else {

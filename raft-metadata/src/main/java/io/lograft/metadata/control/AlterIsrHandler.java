@@ -23,15 +23,17 @@ final class AlterIsrHandler {
     private final ClusterImage image;
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
+    private final PartitionChangeBuilder.Factory drafts;
 
-    private AlterIsrHandler(ClusterImage image) {
+    private AlterIsrHandler(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         this.image = image;
         this.choice = new LeaderAndIsrSelector(image);
         this.changes = new PartitionChangeBatch(image);
+        this.drafts = drafts;
     }
 
-    static MetadataCommandResult decide(ClusterImage image, AlterIsr command) {
-        AlterIsrHandler change = new AlterIsrHandler(image);
+    static MetadataCommandResult decide(ClusterImage image, AlterIsr command, PartitionChangeBuilder.Factory drafts) {
+        AlterIsrHandler change = new AlterIsrHandler(image, drafts);
         return change.changes.decideAll(
                 command.proposals(),
                 proposal -> change.changes.decide(
@@ -46,7 +48,7 @@ final class AlterIsrHandler {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         draft.acceptProposal(
                 proposal.members().stream().map(BrokerRef::id).toList(), proposal.commitMode(), proposal.epochGap());
         // A draining broker that had to stay can go now, if another is in sync.

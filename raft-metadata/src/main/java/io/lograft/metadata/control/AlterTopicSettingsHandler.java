@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AlterTopic;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -27,18 +26,19 @@ public final class AlterTopicSettingsHandler {
 
     private AlterTopicSettingsHandler() {}
 
-    static MetadataCommandResult alter(ClusterImage image, AlterTopic command) {
+    static MetadataCommandResult alter(ClusterImage image, AlterTopic command, PartitionChangeBuilder.Factory drafts) {
         Optional<TopicImage> found = image.topic(command.name());
         if (found.isEmpty()) {
             return MetadataCommandResult.refused(
                     ErrorCode.UNKNOWN_TOPIC,
                     "no topic has the name '" + TopicNameAndConfigValidator.abbreviate(command.name()) + "'");
         }
-        return alter(image, found.get(), command);
+        return alter(image, found.get(), command, drafts);
     }
 
     /** Changes this topic. Its minimum ISR and flush mode also follow the image's {@link DurabilityDefaults}. */
-    static MetadataCommandResult alter(ClusterImage image, TopicImage topic, AlterTopic command) {
+    static MetadataCommandResult alter(
+            ClusterImage image, TopicImage topic, AlterTopic command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandReply> refusal = check(topic, command, image.metadataVersion());
         if (refusal.isPresent()) {
             return new MetadataCommandResult(List.of(), refusal.get());
@@ -61,7 +61,7 @@ public final class AlterTopicSettingsHandler {
             // A proposal of the commit mode QUORUM must not be accepted after the leader has counted page caches.
             boolean endsQuorum = topic.flushMode() == FlushMode.QUORUM && altered.flushMode() != FlushMode.QUORUM;
             if (endsQuorum || altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
-                records.add(underNewMinimum(image, altered, partition).toRecord(topic.id()));
+                records.add(underNewMinimum(altered, partition, drafts).toRecord(topic.id()));
             }
         }
         return new MetadataCommandResult(records, reply);
@@ -78,7 +78,7 @@ public final class AlterTopicSettingsHandler {
                 defaults.isEmpty() ? command.set() : DurabilityDefaults.layered(defaults, configs);
         int minimum = DurabilityDefaults.minimum(layered, topic.minInsyncReplicas());
         FlushMode flushMode = DurabilityDefaults.flushMode(layered, topic.flushMode());
-        DurabilityDefaults.dropUnstored(configs, image.metadataVersion());
+
         return new TopicImage(
                 topic.id(),
                 topic.name(),
@@ -94,10 +94,11 @@ public final class AlterTopicSettingsHandler {
 
     /**
      * Returns the partition in a new partition epoch, which invalidates the proposals that were made under the old
-     * minimum. Up to metadata version 8, the eligible replicas depend on the minimum too.
+     * minimum. The election rules see the ISR again under the new one.
      */
-    private static PartitionImage underNewMinimum(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+    private static PartitionImage underNewMinimum(
+            TopicImage topic, PartitionImage partition, PartitionChangeBuilder.Factory drafts) {
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         draft.changeIsr(partition.isr());
         return draft.buildWithNewEpoch();
     }
@@ -114,16 +115,8 @@ public final class AlterTopicSettingsHandler {
         // applies until the cluster has its own.
         String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
-        if (Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
-                && command.set().containsKey(minimum)) {
-            removed.remove(minimum);
-        }
-        if (Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)
-                && command.set().containsKey(flushMode)) {
-            removed.remove(flushMode);
-        }
         for (String own : List.of(minimum, flushMode)) {
-            if (removed.contains(own)) {
+            if (removed.remove(own) && !command.set().containsKey(own)) {
                 return invalid("topic setting " + own
                         + " cannot be removed, because every topic has its own value; set it instead");
             }

@@ -2,7 +2,6 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand.AnnounceKafkaAddresses;
 import io.lograft.metadata.command.MetadataCommand.DrainBroker;
@@ -36,18 +35,20 @@ final class BrokerFencingHandler {
     private BrokerFencingHandler() {}
 
     /** Fences all brokers named that still have that registration, in one step. */
-    static MetadataCommandResult fence(ClusterImage image, long index, FenceBrokers command) {
+    static MetadataCommandResult fence(
+            ClusterImage image, long index, FenceBrokers command, PartitionChangeBuilder.Factory drafts) {
         List<BrokerImage> changed = new ArrayList<>();
         for (BrokerRef ref : new TreeSet<>(command.brokers())) {
             image.broker(ref.id())
                     .filter(broker -> broker.epoch() == ref.epoch() && broker.isLive())
                     .ifPresent(broker -> changed.add(broker.withFenced()));
         }
-        return reconcilePartitions(image, index, changed, Map.of());
+        return reconcilePartitions(image, index, changed, Map.of(), drafts);
     }
 
     /** Marks the broker as draining, and takes it out of the partitions that can do without it. */
-    static MetadataCommandResult drain(ClusterImage image, long index, DrainBroker command) {
+    static MetadataCommandResult drain(
+            ClusterImage image, long index, DrainBroker command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -59,11 +60,12 @@ final class BrokerFencingHandler {
                 return harm.get();
             }
         }
-        return reconcilePartitions(image, index, List.of(broker.withDraining()), Map.of());
+        return reconcilePartitions(image, index, List.of(broker.withDraining()), Map.of(), drafts);
     }
 
     /** Ends a broker's drain. Its replicas then rejoin the ISRs when their leaders propose it. */
-    static MetadataCommandResult undrain(ClusterImage image, long index, BrokerRef ref) {
+    static MetadataCommandResult undrain(
+            ClusterImage image, long index, BrokerRef ref, PartitionChangeBuilder.Factory drafts) {
         return checkRegistration(image, ref).orElseGet(() -> {
             BrokerImage broker = image.brokers().get(ref.id());
             if (broker.fenced()) {
@@ -74,12 +76,13 @@ final class BrokerFencingHandler {
                     ? MetadataCommandResult.refused(
                             ErrorCode.UNSAFE_CHANGE,
                             "broker " + ref.id() + " is being decommissioned: cancel that first")
-                    : reconcilePartitions(image, index, List.of(broker.withoutDraining()), Map.of());
+                    : reconcilePartitions(image, index, List.of(broker.withoutDraining()), Map.of(), drafts);
         });
     }
 
     /** Unfences the broker, and removes the replicas that it reports as restarted or lost from the ISRs and eligible sets. */
-    static MetadataCommandResult unfence(ClusterImage image, long index, UnfenceBroker command) {
+    static MetadataCommandResult unfence(
+            ClusterImage image, long index, UnfenceBroker command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -90,32 +93,17 @@ final class BrokerFencingHandler {
             return new MetadataCommandResult(
                     List.of(), MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(0)));
         }
-        if (!image.supports(Feature.RETURNING_LOGS)
-                && command.lost().stream()
-                        .anyMatch(replica -> replica.missing().isPresent()
-                                || replica.foundIn().isPresent())) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but reports of missing or moved logs need version " + Feature.RETURNING_LOGS.version()
-                            + " or later");
-        }
+
         Map<PartitionId, LostReplica> lost = new TreeMap<>();
         for (LostReplica replica : command.lost()) {
             lost.put(replica.partition(), replica);
         }
-        return reconcilePartitions(image, index, List.of(broker.withUnfenced()), lost);
+        return reconcilePartitions(image, index, List.of(broker.withUnfenced()), lost, drafts);
     }
 
     /** Records where Kafka clients reach the broker. */
     static MetadataCommandResult announce(ClusterImage image, AnnounceKafkaAddresses command) {
-        if (!image.supports(Feature.KAFKA_ADDRESSES)) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but addresses for Kafka clients need version " + Feature.KAFKA_ADDRESSES.version()
-                            + " or later");
-        }
+
         Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -147,7 +135,11 @@ final class BrokerFencingHandler {
      * {@code lost} is not empty, there is only one broker, and these are its replicas.
      */
     static MetadataCommandResult reconcilePartitions(
-            ClusterImage image, long index, List<BrokerImage> brokers, Map<PartitionId, LostReplica> lost) {
+            ClusterImage image,
+            long index,
+            List<BrokerImage> brokers,
+            Map<PartitionId, LostReplica> lost,
+            PartitionChangeBuilder.Factory drafts) {
         List<MetadataRecord> records = new ArrayList<>();
         Set<BrokerId> ids = new TreeSet<>();
         for (BrokerImage broker : brokers) {
@@ -164,7 +156,7 @@ final class BrokerFencingHandler {
                 if (!hasReplicaAt(partition, ids)) {
                     continue;
                 }
-                PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+                PartitionChangeBuilder draft = drafts.begin(topic, partition);
                 LostReplica lostHere = lost.get(new PartitionId(topic.id(), partition.partition()));
                 if (lostHere != null) {
                     takeReport(draft, image.brokers().get(brokers.get(0).id()), lostHere);

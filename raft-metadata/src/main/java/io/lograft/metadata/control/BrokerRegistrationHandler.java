@@ -2,7 +2,6 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataCommand.RegisterBroker;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -22,7 +21,8 @@ final class BrokerRegistrationHandler {
 
     private BrokerRegistrationHandler() {}
 
-    static MetadataCommandResult decide(ClusterImage image, long index, RegisterBroker command) {
+    static MetadataCommandResult decide(
+            ClusterImage image, long index, RegisterBroker command, PartitionChangeBuilder.Factory drafts) {
         if (!command.clusterId().isEmpty() && !command.clusterId().equals(image.clusterId())) {
             return MetadataCommandResult.refused(
                     ErrorCode.CLUSTER_ID_MISMATCH,
@@ -56,7 +56,7 @@ final class BrokerRegistrationHandler {
                                 HealingCommandHandler.afterRestart(image, known).withVerdicts(List.of()))
                         .orElse(HealingState.NONE));
         MetadataCommandResult reconciled =
-                BrokerFencingHandler.reconcilePartitions(image, index, List.of(broker), Map.of());
+                BrokerFencingHandler.reconcilePartitions(image, index, List.of(broker), Map.of(), drafts);
         return new MetadataCommandResult(
                 reconciled.records(), MetadataCommandReply.ok(new MetadataCommandReply.Registered(index)));
     }
@@ -65,9 +65,7 @@ final class BrokerRegistrationHandler {
         Optional<BrokerImage> former = image.broker(command.id());
         BrokerDirectories before = former.map(BrokerImage::directories).orElse(BrokerDirectories.of(List.of()));
         long lastUnfencedEpoch = former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L);
-        return image.supports(Feature.RETURNING_LOGS)
-                ? before.afterRegistrationWithRemoved(command.directories(), command.isComplete(), lastUnfencedEpoch)
-                : before.afterRegistration(command.directories(), command.isComplete(), lastUnfencedEpoch);
+        return before.afterRegistration(command.directories(), command.isComplete(), lastUnfencedEpoch);
     }
 
     private static boolean holdsId(BrokerImage former, RegisterBroker command) {

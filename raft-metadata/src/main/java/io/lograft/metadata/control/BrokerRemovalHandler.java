@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ForgetBroker;
 import io.lograft.metadata.command.MetadataRecord.RemoveBrokerRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveSettingsRecord;
@@ -24,14 +23,9 @@ final class BrokerRemovalHandler {
 
     private BrokerRemovalHandler() {}
 
-    static MetadataCommandResult decide(ClusterImage image, ForgetBroker command) {
-        if (!image.supports(Feature.FORGET_BROKER)) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but forgetting a broker needs version " + Feature.FORGET_BROKER.version()
-                            + " or later");
-        }
+    static MetadataCommandResult decide(
+            ClusterImage image, ForgetBroker command, PartitionChangeBuilder.Factory drafts) {
+
         Optional<MetadataCommandResult> refusal = BrokerFencingHandler.checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -56,7 +50,8 @@ final class BrokerRemovalHandler {
                 image,
                 image.settings(settings).isEmpty()
                         ? List.of(new RemoveBrokerRecord(id))
-                        : List.of(new RemoveBrokerRecord(id), new RemoveSettingsRecord(settings)));
+                        : List.of(new RemoveBrokerRecord(id), new RemoveSettingsRecord(settings)),
+                drafts);
     }
 
     static List<String> replicasOf(ClusterImage image, BrokerId broker) {

@@ -7,15 +7,20 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * Handles {@link MetadataCommand.ChangeTopics}, a batch of topic commands in one log entry. Each command sees the
  * changes of those before it.
  */
-final class ChangeTopicsCommandHandler {
+public final class ChangeTopicsCommandHandler {
     private ChangeTopicsCommandHandler() {}
 
-    static MetadataCommandResult decide(ClusterImage image, long index, MetadataCommand.ChangeTopics command) {
+    /** Decides each command of the batch with {@code decidePart}. The index of its image rises with each command. */
+    public static MetadataCommandResult decide(
+            ClusterImage image,
+            MetadataCommand.ChangeTopics command,
+            BiFunction<ClusterImage, MetadataCommand, MetadataCommandResult> decidePart) {
         List<MetadataCommand> changes = command.changes();
         // Readers of a change expect that the topics of its partition records exist afterwards.
         if (!changes.stream().allMatch(ChangeTopicsCommandHandler::keepsTopics)
@@ -28,7 +33,7 @@ final class ChangeTopicsCommandHandler {
         List<MetadataRecord> records = new ArrayList<>();
         List<MetadataCommandReply> replies = new ArrayList<>(changes.size());
         for (MetadataCommand change : changes) {
-            MetadataCommandResult decision = MetadataCommandDispatcher.decide(draft, index, change);
+            MetadataCommandResult decision = decidePart.apply(draft, change);
             draft = draft.apply(draft.index() + 1, decision.records());
             records.addAll(decision.records());
             replies.add(decision.reply());

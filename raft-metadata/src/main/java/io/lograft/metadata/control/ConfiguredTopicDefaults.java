@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.FlushMode;
@@ -28,8 +27,7 @@ public record ConfiguredTopicDefaults(TopicDefaults inFile, boolean hasFlushMode
     }
 
     /**
-     * Returns the defaults that apply in this image, with the cluster's values in place of the file's. A file's
-     * {@code quorum} means {@code commit} while the cluster may have voters that cannot read it.
+     * Returns the defaults that apply in this image, with the cluster's values in place of the file's.
      */
     public TopicDefaults resolve(ClusterImage image) {
         Map<String, String> cluster = DurabilityDefaults.of(image);
@@ -38,6 +36,6 @@ public record ConfiguredTopicDefaults(TopicDefaults inFile, boolean hasFlushMode
                 inFile.partitionCount(),
                 inFile.replicationFactor(),
                 DurabilityDefaults.minimum(cluster, inFile.minInsyncReplicas()),
-                mode == FlushMode.QUORUM && !image.supports(Feature.QUORUM_FLUSH) ? FlushMode.COMMIT : mode);
+                mode);
     }
 }

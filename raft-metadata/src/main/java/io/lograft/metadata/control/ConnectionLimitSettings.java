@@ -90,8 +90,10 @@ public final class ConnectionLimitSettings {
         if (!changesAddresses(change)) {
             return Optional.empty();
         }
-        MetadataCommandResult result =
-                DynamicSettings.alter(image, new AlterSettings(change.owner(), change.set(), change.remove(), false));
+        MetadataCommandResult result = DynamicSettings.alter(
+                image,
+                new AlterSettings(change.owner(), change.set(), change.remove(), false),
+                PartitionChangeBuilder::new);
         return result.records().isEmpty()
                 ? Optional.empty()
                 : lockOut(image.apply(image.index() + 1, result.records()), configured);

@@ -39,7 +39,8 @@ final class CopyRestoreHandler {
             // late.
             List<BrokerRef> stale =
                     image.brokers().values().stream().map(BrokerImage::ref).toList();
-            records.addAll(BrokerFencingHandler.fence(image, index, new MetadataCommand.FenceBrokers(stale))
+            records.addAll(BrokerFencingHandler.fence(
+                            image, index, new MetadataCommand.FenceBrokers(stale), PartitionChangeBuilder::new)
                     .records());
         }
         records.addAll(jump(records.isEmpty() ? image : image.apply(index, records), step));
@@ -112,7 +113,7 @@ final class CopyRestoreHandler {
                             .followedBy(
                                     Math.max(end, gaps.lastStart()),
                                     restore.jumpCount(),
-                                    OffsetGapPlanner.keptCount(image, partitionCount));
+                                    OffsetGapPlanner.keptCount(partitionCount));
                 }))
                 .toRecord();
     }

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -47,7 +46,7 @@ public final class DeletedTopicNames {
     static List<DeletedTopicRecord> markPredecessors(ClusterImage image, TopicImage holder) {
         return image.remote().deletedTopics().values().stream()
                 .filter(deleted -> deleted.topic().name().equals(holder.name()))
-                .filter(deleted -> !deleted.wasNameReused() && image.supports(Feature.TOPIC_INCARNATIONS))
+                .filter(deleted -> !deleted.wasNameReused())
                 .map(DeletedTopicRecord::withNameReused)
                 .toList();
     }

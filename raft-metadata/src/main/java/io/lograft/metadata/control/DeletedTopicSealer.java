@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ConfirmTail;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -29,12 +28,11 @@ final class DeletedTopicSealer {
     private DeletedTopicSealer() {}
 
     /** Returns the records that seal a deleted topic if it uses remote storage, and otherwise remove it. */
-    static List<MetadataRecord> sealOrRemove(ClusterImage image, TopicImage topic) {
-        boolean isKept = image.supports(Feature.SEALED_TOPICS)
-                && RemoteStorageSettingTable.REMOTE_STORAGE
-                        .ofTopic(topic.configs())
-                        .orElse(false);
-        return isKept ? renamed(image, topic, SealedNames.of(topic.name(), topic.id())) : List.of(removal(topic));
+    static List<MetadataRecord> sealOrRemove(TopicImage topic) {
+        boolean isKept = RemoteStorageSettingTable.REMOTE_STORAGE
+                .ofTopic(topic.configs())
+                .orElse(false);
+        return isKept ? renamed(topic, SealedNames.of(topic.name(), topic.id())) : List.of(removal(topic));
     }
 
     static RemoveTopicRecord removal(TopicImage topic) {
@@ -42,20 +40,19 @@ final class DeletedTopicSealer {
     }
 
     /** Gives a sealed topic back to clients. That needs no remote storage. */
-    static MetadataCommandResult unseal(ClusterImage image, TopicImage sealed, String name) {
-        List<MetadataRecord> records = renamed(image, sealed, name);
+    static MetadataCommandResult unseal(TopicImage sealed, String name) {
+        List<MetadataRecord> records = renamed(sealed, name);
         records.add(new MetadataRecord.RemoveDeletedTopicRecord(sealed.id(), 0));
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
     }
 
     /** No leader epoch spans a change of the name. So no client can write in an epoch in which a tail is confirmed. */
-    private static List<MetadataRecord> renamed(ClusterImage image, TopicImage topic, String name) {
-        return renamed(image, topic, name, topic.configs());
+    private static List<MetadataRecord> renamed(TopicImage topic, String name) {
+        return renamed(topic, name, topic.configs());
     }
 
     /** Returns the records that give a topic another name and these settings, and each leader a new epoch. */
-    static List<MetadataRecord> renamed(
-            ClusterImage image, TopicImage topic, String name, SortedMap<String, String> configs) {
+    static List<MetadataRecord> renamed(TopicImage topic, String name, SortedMap<String, String> configs) {
         List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicRecord(
                 topic.id(),
                 name,
@@ -68,12 +65,12 @@ final class DeletedTopicSealer {
                 0)));
         topic.partitions().stream()
                 .filter(PartitionImage::hasLeader)
-                .forEach(partition -> records.add(inNextEpoch(image, topic, partition)));
+                .forEach(partition -> records.add(inNextEpoch(topic, partition)));
         return records;
     }
 
-    private static PartitionRecord inNextEpoch(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+    private static PartitionRecord inNextEpoch(TopicImage topic, PartitionImage partition) {
+        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
         draft.electLeader(new BrokerId(partition.leader()));
         return draft.buildWithNewEpoch().toRecord(topic.id());
     }

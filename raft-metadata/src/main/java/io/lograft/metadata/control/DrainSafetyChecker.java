@@ -58,7 +58,7 @@ final class DrainSafetyChecker {
 
     private static int othersInSync(ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId broker) {
         return new LeaderAndIsrSelector(image)
-                .successors(PartitionChangeBuilder.of(image, topic, partition), partition.isr(), broker)
+                .successors(new PartitionChangeBuilder(topic, partition), partition.isr(), broker)
                 .size();
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AlterTopic;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -127,16 +126,6 @@ public final class DurabilityDefaults {
                 .orElse(otherwise);
     }
 
-    /** Removes from a topic's own settings what earlier metadata versions store only in the fields of its record. */
-    static void dropUnstored(Map<String, String> own, int metadataVersion) {
-        if (!Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)) {
-            own.remove(MINIMUM);
-        }
-        if (!Feature.SETTING_LAYERS.isSupportedAt(metadataVersion)) {
-            own.remove(FLUSH_MODE);
-        }
-    }
-
     /** Returns the settings that a topic must get as its own to keep its values under these defaults. */
     static SortedMap<String, String> toKeep(MetadataRecord.TopicRecord topic, Map<String, String> defaults) {
         Map<String, String> inherited = layered(defaults, topic.configs());
@@ -156,10 +145,9 @@ public final class DurabilityDefaults {
      * Completes the records of a command that changes brokers or their settings. If the defaults change, each topic
      * changes as if by an {@link AlterTopic} of its own, and a refusal for one topic refuses the whole command.
      */
-    static MetadataCommandResult propagate(ClusterImage before, List<MetadataRecord> change) {
-        if (!before.supports(Feature.SETTING_LAYERS)) {
-            return new MetadataCommandResult(change, MetadataCommandReply.OK);
-        }
+    static MetadataCommandResult propagate(
+            ClusterImage before, List<MetadataRecord> change, PartitionChangeBuilder.Factory drafts) {
+
         List<MetadataRecord> records = new ArrayList<>(change);
         ClusterImage changed = before.apply(before.index() + 1, change);
         SortedMap<String, String> files = agreedFiles(changed);
@@ -178,7 +166,7 @@ public final class DurabilityDefaults {
                 // A deleted topic keeps its values, also while it has replicas for its last upload.
                 SortedMap<String, String> kept = toKeep(topic.toRecord(), topic.isSealed() ? present : followedSoFar);
                 MetadataCommandResult followed = AlterTopicSettingsHandler.alter(
-                        after, topic, new AlterTopic(topic.name(), kept, new TreeSet<>(), false));
+                        after, topic, new AlterTopic(topic.name(), kept, new TreeSet<>(), false), drafts);
                 if (!followed.reply().isOk()) {
                     return followed;
                 }

@@ -6,18 +6,13 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.GroupSettingTable;
-import io.lograft.metadata.setting.HealthSettingTable;
-import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
-import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
-import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +86,8 @@ public final class DynamicSettings {
                         .filter(Setting::isAnnounced));
     }
 
-    static MetadataCommandResult alter(ClusterImage image, AlterSettings command) {
+    static MetadataCommandResult alter(
+            ClusterImage image, AlterSettings command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandReply> refusal = check(image, command);
         if (refusal.isPresent()) {
             return new MetadataCommandResult(List.of(), refusal.get());
@@ -120,14 +116,14 @@ public final class DynamicSettings {
         if (lockOut.isPresent()) {
             return MetadataCommandResult.refused(ErrorCode.INVALID_CONFIG, lockOut.get());
         }
-        if (image.supports(Feature.REASSIGNMENT_RETHROTTLE)
-                && RATES.stream().anyMatch(rate -> !Objects.equals(present.get(rate), altered.get(rate)))) {
+        if (RATES.stream().anyMatch(rate -> !Objects.equals(present.get(rate), altered.get(rate)))) {
             records.addAll(ReassignmentCommandHandler.rethrottle(
                     image,
                     joiningBytesPerSecond(image),
-                    joiningBytesPerSecond(image.apply(image.index() + 1, List.of(record)))));
+                    joiningBytesPerSecond(image.apply(image.index() + 1, List.of(record))),
+                    drafts));
         }
-        MetadataCommandResult result = DurabilityDefaults.propagate(image, records);
+        MetadataCommandResult result = DurabilityDefaults.propagate(image, records, drafts);
         return command.validateOnly() ? new MetadataCommandResult(List.of(), result.reply()) : result;
     }
 
@@ -159,21 +155,9 @@ public final class DynamicSettings {
             return Optional.of(MetadataCommandReply.refused(
                     ErrorCode.INVALID_CONFIG, key + " can only be changed for all brokers"));
         }
-        Optional<Feature> missing = missingFeature(setting, version);
-        if (missing.isPresent()) {
-            return Optional.of(TopicNameAndConfigValidator.tooNew(
-                    "this change of " + key, missing.get().version(), version));
-        }
-        boolean isNew = switch (kind) {
-            case GROUP -> setting.isNewInMetadata();
-            case ALL_BROKERS -> setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
-            case BROKER ->
-                setting.change() == Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY
-                        || !setting.topicKey().isEmpty()
-                        || setting.isNewInMetadata();
-        };
-        return TopicNameAndConfigValidator.checkValue(key, setting, value, version)
-                .or(() -> TopicNameAndConfigValidator.checkVersion("this change of " + key, isNew, version));
+        return missingFeature(setting, version)
+                .map(feature -> TopicNameAndConfigValidator.tooNew("this change of " + key, feature.version(), version))
+                .or(() -> TopicNameAndConfigValidator.checkValue(key, setting, value));
     }
 
     /** Returns true for a setting that changes at run time, but not for a single broker. */
@@ -190,42 +174,13 @@ public final class DynamicSettings {
         return featureOf(setting).filter(feature -> !feature.isSupportedAt(metadataVersion));
     }
 
-    /** Returns the feature that a setting belongs to, if it is newer than {@link Feature#EXTENDED_SETTINGS}. */
     private static Optional<Feature> featureOf(Setting<?> setting) {
-        String key = setting.key();
-        if (setting.change() == Setting.Change.AT_RUN_TIME_FROM_VERSION_8
-                || setting.change() == Setting.Change.FOR_ALL_BROKERS) {
-            return Optional.of(Feature.SETTING_LAYERS);
-        }
-        if (HealthSettingTable.has(key)) {
-            return Optional.of(Feature.BROKER_HEALTH);
-        }
-        if (TopicPolicySettingTable.has(key)) {
-            return Optional.of(
-                    TopicPolicySettingTable.isReservation(key) ? Feature.TOPIC_INCARNATIONS : Feature.TOPIC_POLICIES);
-        }
-        if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED.key())) {
-            return Optional.of(Feature.DEAD_LETTERS_ON_EXPIRY);
-        }
-        if (key.equals(QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key())) {
-            return Optional.of(Feature.DEAD_LETTER_PRINCIPAL);
-        }
-        if (key.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())) {
+        if (setting.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED)) {
             return Optional.of(Feature.PAUSED_SCHEMA_IDS);
         }
-        if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
-            return Optional.of(Feature.PAUSED_DELETIONS);
-        }
-        if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
-            return Optional.of(Feature.UNCONFIRMED_METADATA);
-        }
-        if (key.equals(GroupSettingTable.EARLIEST_RESET.key())) {
-            return Optional.of(Feature.EARLIEST_RESET);
-        }
-        if (KafkaCompatibilitySettingTable.isOfKafka44(key)) {
-            return Optional.of(Feature.KAFKA_4_4_SETTINGS);
-        }
-        return BalanceSettingTable.has(key) ? Optional.of(Feature.HEALING) : Optional.empty();
+        return setting.equals(GroupSettingTable.EARLIEST_RESET)
+                ? Optional.of(Feature.EARLIEST_RESET)
+                : Optional.empty();
     }
 
     private static SortedMap<String, Setting<?>> changeable(SettingsOwner.Kind kind) {

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PartitionElectionKind;
@@ -21,15 +20,18 @@ final class ElectLeadersCommandHandler {
     private final ClusterImage image;
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
+    private final PartitionChangeBuilder.Factory drafts;
 
-    private ElectLeadersCommandHandler(ClusterImage image) {
+    private ElectLeadersCommandHandler(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         this.image = image;
         this.choice = new LeaderAndIsrSelector(image);
         this.changes = new PartitionChangeBatch(image);
+        this.drafts = drafts;
     }
 
-    static MetadataCommandResult decide(ClusterImage image, ElectLeaders command) {
-        ElectLeadersCommandHandler elections = new ElectLeadersCommandHandler(image);
+    static MetadataCommandResult decide(
+            ClusterImage image, ElectLeaders command, PartitionChangeBuilder.Factory drafts) {
+        ElectLeadersCommandHandler elections = new ElectLeadersCommandHandler(image, drafts);
         return elections.changes.decideAll(
                 command.partitions(),
                 id -> elections.changes.decide(
@@ -67,7 +69,7 @@ final class ElectLeadersCommandHandler {
                                     ? "is fenced, draining or sick"
                                     : "is not in the ISR " + partition.isr()));
         }
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         draft.electLeader(preferred);
         return changes.put(id, draft.build());
     }
@@ -79,8 +81,8 @@ final class ElectLeadersCommandHandler {
             return MetadataCommandReply.refused(
                     ErrorCode.ELECTION_NOT_NEEDED, name + " is led by broker " + partition.leader());
         }
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
-        if (image.supports(Feature.COMPARED_LOGS) && choice.electLongestLog(draft, true)) {
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
+        if (choice.electLongestLog(draft, true)) {
             choice.finishReassignment(draft);
             return changes.put(id, draft.build());
         }

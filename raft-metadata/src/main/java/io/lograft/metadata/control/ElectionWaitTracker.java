@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.ClusterImage;
@@ -32,7 +31,7 @@ public final class ElectionWaitTracker {
 
     /** Takes the controller's image, and returns the command for the partitions that have waited long enough. */
     public Optional<MetadataCommand.ElectLeaders> dueElections(ClusterImage image, long nowMs) {
-        if (image.index() != observedIndex && image.supports(Feature.COMPARED_LOGS)) {
+        if (image.index() != observedIndex) {
             observe(image, nowMs);
         }
         List<PartitionId> due = waitingSinceMs.entrySet().stream()
@@ -57,7 +56,7 @@ public final class ElectionWaitTracker {
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (!partition.hasLeader()
-                        && selector.electLongestLog(PartitionChangeBuilder.of(image, topic, partition), true)) {
+                        && selector.electLongestLog(new PartitionChangeBuilder(topic, partition), true)) {
                     PartitionId id = new PartitionId(topic.id(), partition.partition());
                     waiting.put(id, waitingSinceMs.getOrDefault(id, nowMs));
                 }

@@ -20,9 +20,10 @@ import java.util.function.Function;
 final class HealingCommandHandler {
     private HealingCommandHandler() {}
 
-    static MetadataCommandResult decide(ClusterImage image, MetadataCommand.HealingCommand command) {
+    static MetadataCommandResult decide(
+            ClusterImage image, MetadataCommand.HealingCommand command, PartitionChangeBuilder.Factory drafts) {
         return switch (command) {
-            case MetadataCommand.MoveReplicas move -> ReassignmentCommandHandler.decide(image, move);
+            case MetadataCommand.MoveReplicas move -> ReassignmentCommandHandler.decide(image, move, drafts);
             case MetadataCommand.ObserveBroker seen ->
                 withBroker(
                         image,

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * broker or log directory is slow or stalled. This class adjusts the result of every metadata command so that the
  * affected replicas give up leaderships and leave ISRs where possible.
  */
-final class HealthVerdictEnforcer {
+public final class HealthVerdictEnforcer {
     private HealthVerdictEnforcer() {}
 
     static MetadataCommandResult storeVerdicts(ClusterImage image, MetadataCommand.JudgeBroker command) {
@@ -36,7 +36,8 @@ final class HealthVerdictEnforcer {
      * Applies {@link SickReplicaPolicy} to the partitions that a decision changes, or to all if it changes a broker. So
      * no other rule has to know the verdicts, whether it creates, restores or reassigns a partition.
      */
-    static MetadataCommandResult enforce(ClusterImage image, long index, MetadataCommandResult decision) {
+    public static MetadataCommandResult enforce(
+            ClusterImage image, long index, MetadataCommandResult decision, PartitionChangeBuilder.Factory drafts) {
         List<HealingState> changedBrokers = decision.records().stream()
                 .flatMap(record -> record instanceof MetadataRecord.BrokerRecord broker
                         ? Stream.of(broker.healing())
@@ -52,7 +53,7 @@ final class HealthVerdictEnforcer {
         ClusterImage after = image.apply(index, decision.records());
         Map<String, MetadataRecord> corrections = new LinkedHashMap<>();
         (changedBrokers.isEmpty() ? changedPartitions(decision) : allPartitions(after))
-                .flatMap(id -> correction(image, after, id).stream())
+                .flatMap(id -> correction(image, after, id, drafts).stream())
                 .forEach(record -> corrections.put(record.key(), record));
         // A new partition's record keeps its place, because partitions are added in the order of their numbers.
         List<MetadataRecord> records = new ArrayList<>(decision.records());
@@ -62,10 +63,11 @@ final class HealthVerdictEnforcer {
         return new MetadataCommandResult(records, decision.reply());
     }
 
-    private static Optional<MetadataRecord> correction(ClusterImage before, ClusterImage after, PartitionId id) {
+    private static Optional<MetadataRecord> correction(
+            ClusterImage before, ClusterImage after, PartitionId id, PartitionChangeBuilder.Factory drafts) {
         return after.hostedPartition(id).flatMap(decided -> {
             PartitionImage corrected = new SickReplicaPolicy(after, decided)
-                    .apply(after.hostedTopic(id.topic()).orElseThrow());
+                    .apply(after.hostedTopic(id.topic()).orElseThrow(), drafts);
             return corrected.equals(decided)
                     ? Optional.empty()
                     : Optional.of(asOneChange(id, before.hostedPartition(id), decided, corrected));

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
@@ -157,10 +156,10 @@ final class LeaderAndIsrSelector {
         Optional<ReplicaReport> longest =
                 ReplicaReport.longest(liveReports(draft).toList());
         Optional<BrokerId> unreported =
-                live.stream().filter(broker -> draft.reportOf(broker).isEmpty()).findFirst();
+                live.stream().filter(draft::mayHaveUnreportedRecords).findFirst();
         boolean hasNothing = longest.filter(report -> report.logEndOffset() > 0).isEmpty();
         return unreported
-                .filter(any -> hasNothing && image.supports(Feature.RETURNING_LOGS))
+                .filter(any -> hasNothing)
                 .or(() -> longest.map(ReplicaReport::broker))
                 .or(() -> live.stream().findFirst());
     }

@@ -38,15 +38,18 @@ final class LeadershipTransferHandler {
     private final ClusterImage image;
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
+    private final PartitionChangeBuilder.Factory drafts;
 
-    private LeadershipTransferHandler(ClusterImage image) {
+    private LeadershipTransferHandler(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         this.image = image;
         this.choice = new LeaderAndIsrSelector(image);
         this.changes = new PartitionChangeBatch(image);
+        this.drafts = drafts;
     }
 
-    static MetadataCommandResult decide(ClusterImage image, HandOverLeadership command) {
-        LeadershipTransferHandler handOver = new LeadershipTransferHandler(image);
+    static MetadataCommandResult decide(
+            ClusterImage image, HandOverLeadership command, PartitionChangeBuilder.Factory drafts) {
+        LeadershipTransferHandler handOver = new LeadershipTransferHandler(image, drafts);
         return handOver.changes.decideAll(
                 command.requests(),
                 request -> handOver.changes.decide(
@@ -62,7 +65,7 @@ final class LeadershipTransferHandler {
             return refusal.get();
         }
         BrokerId leader = request.leader().id();
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         SickReplicaPolicy sick = new SickReplicaPolicy(image, partition);
         List<BrokerId> inSync = sick.fitToSucceed(choice.successors(draft, partition.isr(), leader));
         List<BrokerId> eligible = sick.fitToSucceed(choice.successors(draft, partition.eligible(), leader));

@@ -31,17 +31,21 @@ final class LogDirMetadataCommandHandler {
     private final ClusterImage image;
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
+    private final PartitionChangeBuilder.Factory drafts;
     private final Set<PartitionId> named = new HashSet<>();
 
-    private LogDirMetadataCommandHandler(ClusterImage image, BrokerImage broker) {
+    private LogDirMetadataCommandHandler(
+            ClusterImage image, BrokerImage broker, PartitionChangeBuilder.Factory drafts) {
         this.broker = broker;
         this.image = image;
         this.choice = new LeaderAndIsrSelector(image);
         this.changes = new PartitionChangeBatch(image);
+        this.drafts = drafts;
     }
 
     /** Replicas in a failed directory count as fenced; others take over from those in a full one where they can. */
-    static MetadataCommandResult report(ClusterImage image, long index, ReportDirectories command) {
+    static MetadataCommandResult report(
+            ClusterImage image, long index, ReportDirectories command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandResult> refusal = BrokerFencingHandler.checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
@@ -52,16 +56,17 @@ final class LogDirMetadataCommandHandler {
         return after.equals(before)
                 ? new MetadataCommandResult(
                         List.of(), MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(0)))
-                : BrokerFencingHandler.reconcilePartitions(image, index, List.of(after), Map.of());
+                : BrokerFencingHandler.reconcilePartitions(image, index, List.of(after), Map.of(), drafts);
     }
 
-    static MetadataCommandResult assign(ClusterImage image, AssignDirectories command) {
+    static MetadataCommandResult assign(
+            ClusterImage image, AssignDirectories command, PartitionChangeBuilder.Factory drafts) {
         Optional<MetadataCommandResult> refusal = BrokerFencingHandler.checkRegistration(image, command.broker());
         if (refusal.isPresent()) {
             return refusal.get();
         }
         LogDirMetadataCommandHandler change = new LogDirMetadataCommandHandler(
-                image, image.brokers().get(command.broker().id()));
+                image, image.brokers().get(command.broker().id()), drafts);
         return change.changes.decideAll(
                 command.assignments(),
                 assignment -> change.changes.decide(
@@ -87,7 +92,7 @@ final class LogDirMetadataCommandHandler {
                     assignment,
                     "the usable directories are " + broker.directories().usable());
         }
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         if (draft.needsDirectoryOf(self) && !broker.hasDirectory(former)) {
             return refused(
                     ErrorCode.INVALID_REQUEST,

@@ -49,7 +49,7 @@ public record LogElection(
     }
 
     /** How an election ends, or what it waits for. */
-    enum Outcome {
+    public enum Outcome {
         /** The winner has every committed record. */
         CLEAN,
         /** The winner may lack committed records, and no wait would bring them back. */
@@ -63,7 +63,7 @@ public record LogElection(
     }
 
     /** The outcome, with the next leader if that is CLEAN or UNCLEAN. */
-    record Result(Outcome outcome, Optional<BrokerId> winner) {}
+    public record Result(Outcome outcome, Optional<BrokerId> winner) {}
 
     Result decide(boolean hasWaited) {
         Outcome outcome = switch (evidence()) {

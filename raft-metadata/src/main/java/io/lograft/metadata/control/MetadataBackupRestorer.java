@@ -2,9 +2,9 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
@@ -54,7 +54,7 @@ public final class MetadataBackupRestorer {
     /**
      * Returns the image that a new quorum starts with. Its epochs, index and producer ids are derived from the clock,
      * which advances faster than they do. So they exceed those of the lost quorum, and of any earlier restore from any
-     * backup.
+     * backup. Its metadata version is at least {@link MetadataVersion#OLDEST_SERVED}.
      */
     public static ClusterImage of(ClusterImage old, long wallMs) {
         int seconds = epochAt(wallMs);
@@ -70,7 +70,14 @@ public final class MetadataBackupRestorer {
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
         old.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(seconds)));
-        records.addAll(settingsAfterRestore(old, wallMs));
+        records.add(settingsAfterRestore(old, wallMs));
+        if (old.metadataVersion() < MetadataVersion.OLDEST_SERVED) {
+            records.add(new MetadataRecord.ClusterRecord(
+                    old.clusterId(),
+                    MetadataVersion.OLDEST_SERVED,
+                    old.healsByDefault(),
+                    old.defaultFlushMode() == FlushMode.QUORUM));
+        }
         return old.apply(index, records);
     }
 
@@ -78,7 +85,7 @@ public final class MetadataBackupRestorer {
      * Pauses deletions and schema ids, and begins an {@link EarliestResetPeriod}. All are dynamic settings, so they need no newer metadata
      * version than those do. Voters of earlier builds store and remove them like all others, without knowing the keys.
      */
-    private static List<MetadataRecord> settingsAfterRestore(ClusterImage old, long wallMs) {
+    private static MetadataRecord settingsAfterRestore(ClusterImage old, long wallMs) {
         SortedMap<String, String> settings = new TreeMap<>(old.settings(SettingsOwner.ALL_BROKERS));
         settings.put(RetentionSettingTable.DELETIONS_PAUSED.key(), "true");
         EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs);
@@ -89,11 +96,7 @@ public final class MetadataBackupRestorer {
         settings.put(
                 OperationsSettingTable.SCHEMA_IDS_PAUSED.key(),
                 String.valueOf(Math.max(1, old.dueSchemaIdJumps().orElse(0))));
-        MetadataRecord changed = new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
-        return old.supports(Feature.DYNAMIC_SETTINGS)
-                ? List.of(changed)
-                : List.of(
-                        new MetadataRecord.ClusterRecord(old.clusterId(), Feature.DYNAMIC_SETTINGS.version()), changed);
+        return new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -35,43 +34,51 @@ public final class MetadataCommandDispatcher {
         if (!isFormed && !(command instanceof MetadataCommand.FormCluster)) {
             return MetadataCommandResult.refused(ErrorCode.UNAVAILABLE, "the cluster is not formed yet");
         }
-        return HealthVerdictEnforcer.enforce(image, index, dispatch(image, index, command));
+        PartitionChangeBuilder.Factory drafts = PartitionChangeBuilder::new;
+        return HealthVerdictEnforcer.enforce(image, index, dispatch(image, index, command, drafts), drafts);
     }
 
-    private static MetadataCommandResult dispatch(ClusterImage image, long index, MetadataCommand command) {
+    /** Returns the handler's decision for a formed cluster, which the {@link HealthVerdictEnforcer} has yet to complete. */
+    public static MetadataCommandResult dispatch(
+            ClusterImage image, long index, MetadataCommand command, PartitionChangeBuilder.Factory drafts) {
         return switch (command) {
             case MetadataCommand.NoOp noOp -> new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
             case MetadataCommand.FormCluster form -> form(image, form);
             case MetadataCommand.RaiseMetadataVersion raise -> raise(image, raise);
-            case MetadataCommand.ForgetBroker forget -> BrokerRemovalHandler.decide(image, forget);
+            case MetadataCommand.ForgetBroker forget -> BrokerRemovalHandler.decide(image, forget, drafts);
             case MetadataCommand.AnnounceKafkaAddresses announce -> BrokerFencingHandler.announce(image, announce);
-            case MetadataCommand.RegisterBroker register -> BrokerRegistrationHandler.decide(image, index, register);
-            case MetadataCommand.UnfenceBroker unfence -> BrokerFencingHandler.unfence(image, index, unfence);
-            case MetadataCommand.FenceBrokers fence -> BrokerFencingHandler.fence(image, index, fence);
-            case MetadataCommand.UndrainBroker undrain -> BrokerFencingHandler.undrain(image, index, undrain.broker());
-            case MetadataCommand.DrainBroker drain -> BrokerFencingHandler.drain(image, index, drain);
-            case MetadataCommand.ReportDirectories report -> LogDirMetadataCommandHandler.report(image, index, report);
-            case MetadataCommand.AssignDirectories assign -> LogDirMetadataCommandHandler.assign(image, assign);
+            case MetadataCommand.RegisterBroker register ->
+                BrokerRegistrationHandler.decide(image, index, register, drafts);
+            case MetadataCommand.UnfenceBroker unfence -> BrokerFencingHandler.unfence(image, index, unfence, drafts);
+            case MetadataCommand.FenceBrokers fence -> BrokerFencingHandler.fence(image, index, fence, drafts);
+            case MetadataCommand.UndrainBroker undrain ->
+                BrokerFencingHandler.undrain(image, index, undrain.broker(), drafts);
+            case MetadataCommand.DrainBroker drain -> BrokerFencingHandler.drain(image, index, drain, drafts);
+            case MetadataCommand.ReportDirectories report ->
+                LogDirMetadataCommandHandler.report(image, index, report, drafts);
+            case MetadataCommand.AssignDirectories assign -> LogDirMetadataCommandHandler.assign(image, assign, drafts);
             case MetadataCommand.CreateTopic create ->
                 MirrorOwnership.checkCreation(image, create)
                         .or(() -> DeletedTopicNames.checkCreation(image, create))
                         .orElseGet(() -> TopicMetadataCommandHandler.create(image, create));
             case MetadataCommand.PlaceTopic place ->
                 MirrorOwnership.checkCreation(image, place.topic())
-                        .orElseGet(() -> pinned(image, TopicMetadataCommandHandler.create(image, place)));
+                        .orElseGet(() -> pinned(TopicMetadataCommandHandler.create(image, place)));
             case MetadataCommand.PlacePartitions place ->
                 MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
-                        .orElseGet(() -> pinned(image, TopicMetadataCommandHandler.addPartitions(image, place)));
+                        .orElseGet(() -> pinned(TopicMetadataCommandHandler.addPartitions(image, place)));
             case MetadataCommand.DeleteTopic delete -> TopicMetadataCommandHandler.delete(image, delete);
             case MetadataCommand.AddPartitions add ->
                 MirrorCommandHandler.checkNotMirrored(image, add.name())
                         .orElseGet(() -> TopicMetadataCommandHandler.addPartitions(image, add));
-            case MetadataCommand.ChangeTopics several -> ChangeTopicsCommandHandler.decide(image, index, several);
-            case MetadataCommand.AddMissingReplicas add -> ReplicationFactorTopUpPlanner.decide(image);
-            case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter);
+            case MetadataCommand.ChangeTopics several ->
+                ChangeTopicsCommandHandler.decide(
+                        image, several, (draft, part) -> decide(draft, draft.index() + 1, part));
+            case MetadataCommand.AddMissingReplicas add -> ReplicationFactorTopUpPlanner.decide(image, drafts);
+            case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter, drafts);
             case MetadataCommand.AlterAccess alter -> AlterAccessHandler.decide(image, alter);
             case MetadataCommand.AlterMirror alter -> MirrorCommandHandler.decide(image, alter.change());
-            case MetadataCommand.AlterSettings alter -> DynamicSettings.alter(image, alter);
+            case MetadataCommand.AlterSettings alter -> DynamicSettings.alter(image, alter, drafts);
             case MetadataCommand.CommitRemoteLog commit -> RemoteLogMetadataCommandHandler.commit(image, commit);
             case MetadataCommand.ConfirmTail confirm -> DeletedTopicSealer.confirmTail(image, confirm);
             case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogMetadataCommandHandler.advance(image, advance);
@@ -85,26 +92,25 @@ public final class MetadataCommandDispatcher {
                                 : List.of(name.marker()),
                         MetadataCommandReply.OK);
             case MetadataCommand.RestoreFromStorage restore ->
-                RestoreMetadataCommandHandler.decide(image, restore.step());
-            case MetadataCommand.AlterIsr alter -> AlterIsrHandler.decide(image, alter);
+                RestoreMetadataCommandHandler.decide(image, restore.step(), drafts);
+            case MetadataCommand.AlterIsr alter -> AlterIsrHandler.decide(image, alter, drafts);
             case MetadataCommand.AllocateProducerIds allocate -> allocate(image, allocate);
-            case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaderElector.decide(image, elect);
-            case MetadataCommand.HandOverLeadership handOver -> LeadershipTransferHandler.decide(image, handOver);
+            case MetadataCommand.ElectPreferredLeaders elect ->
+                MetadataCommandResult.refused(ErrorCode.INVALID_REQUEST, "an election must name its partitions");
+            case MetadataCommand.HandOverLeadership handOver ->
+                LeadershipTransferHandler.decide(image, handOver, drafts);
             case MetadataCommand.ReassignPartitions reassign ->
                 ReplicationFactorTopUpPlanner.cancelIfReplicasReduced(
-                        image, ReassignmentCommandHandler.decide(image, reassign));
-            case MetadataCommand.ElectLeaders elect -> ElectLeadersCommandHandler.decide(image, elect);
+                        image, ReassignmentCommandHandler.decide(image, reassign, drafts));
+            case MetadataCommand.ElectLeaders elect -> ElectLeadersCommandHandler.decide(image, elect, drafts);
             case MetadataCommand.ReportMissingRecords report -> MissingRecordsHandler.decide(image, report);
             case MetadataCommand.JudgeBroker judge -> HealthVerdictEnforcer.storeVerdicts(image, judge);
-            case MetadataCommand.HealingCommand healing -> HealingCommandHandler.decide(image, healing);
+            case MetadataCommand.HealingCommand healing -> HealingCommandHandler.decide(image, healing, drafts);
         };
     }
 
     /** Pins new partitions whose replicas a client has chosen. */
-    private static MetadataCommandResult pinned(ClusterImage image, MetadataCommandResult placed) {
-        if (!image.supports(Feature.HEALING)) {
-            return placed;
-        }
+    private static MetadataCommandResult pinned(MetadataCommandResult placed) {
         return new MetadataCommandResult(
                 placed.records().stream()
                         .map(record -> record instanceof MetadataRecord.PartitionRecord partition
@@ -164,8 +170,7 @@ public final class MetadataCommandDispatcher {
                 image.clusterId(),
                 command.version(),
                 image.healsByDefault() || command.isNewCluster(),
-                image.defaultFlushMode() == FlushMode.QUORUM
-                        || (isFounding && Feature.QUORUM_BY_DEFAULT.isSupportedAt(command.version())));
+                image.defaultFlushMode() == FlushMode.QUORUM || isFounding);
         return new MetadataCommandResult(List.of(raised), MetadataCommandReply.OK);
     }
 

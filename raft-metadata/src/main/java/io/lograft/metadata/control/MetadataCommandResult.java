@@ -14,7 +14,7 @@ public record MetadataCommandResult(List<MetadataRecord> records, MetadataComman
         records = List.copyOf(records);
     }
 
-    static MetadataCommandResult refused(ErrorCode error, String message) {
+    public static MetadataCommandResult refused(ErrorCode error, String message) {
         return new MetadataCommandResult(List.of(), MetadataCommandReply.refused(error, message));
     }
 }

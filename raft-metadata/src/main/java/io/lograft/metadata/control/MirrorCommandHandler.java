@@ -19,7 +19,6 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.ShellCommand;
@@ -63,7 +62,7 @@ public final class MirrorCommandHandler {
             case MirrorChange.Fail(PartitionId partition, String reason) ->
                 ofLink(image, partition.topic(), link -> fail(link, partition.partition(), reason));
             case MirrorChange.Skip(PartitionId partition, TopicLink.Gap gap) ->
-                ofLink(image, partition.topic(), link -> skip(image, link, partition.partition(), gap));
+                ofLink(image, partition.topic(), link -> skip(link, partition.partition(), gap));
             case MirrorChange.MoveHolds move -> ofLink(image, move.topic(), link -> moveHolds(link, move.holds()));
             case MirrorChange.ProgressChange step ->
                 ofMirror(image, step.mirror(), mirror -> MirrorChangeOverHandler.decide(image, mirror, step));
@@ -102,9 +101,7 @@ public final class MirrorCommandHandler {
                     ErrorCode.INVALID_REQUEST,
                     mirror.source().address() + " belongs to this cluster, and a cluster cannot mirror itself");
         }
-        if (!mirror.source().registryUrl().isEmpty() && !InternalTopic.SCHEMAS.isReservedIn(image.metadataVersion())) {
-            return refusal(ErrorCode.UNSUPPORTED_VERSION, InternalTopic.SCHEMAS.refusalBeforeUpgrade());
-        }
+
         Optional<Mirror> present = image.mirrors().named(name);
         if (present.isPresent() && !present.get().equals(mirror)) {
             return refusal(
@@ -117,7 +114,7 @@ public final class MirrorCommandHandler {
         if (present.isEmpty() && image.mirrors().all().size() >= MIRRORS_MAX) {
             return refusal(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + MIRRORS_MAX + " mirrors");
         }
-        return TopicNameAndConfigValidator.checkVersion("a mirror", true, image.metadataVersion());
+        return Optional.empty();
     }
 
     /** Returns the error reply for an unknown mirror name. */
@@ -174,7 +171,8 @@ public final class MirrorCommandHandler {
         SortedSet<String> removed = new TreeSet<>(List.of(OperationsSettingTable.SCHEMA_IDS_PAUSED.key()));
         return DynamicSettings.alter(
                         image,
-                        new MetadataCommand.AlterSettings(SettingsOwner.ALL_BROKERS, new TreeMap<>(), removed, false))
+                        new MetadataCommand.AlterSettings(SettingsOwner.ALL_BROKERS, new TreeMap<>(), removed, false),
+                        PartitionChangeBuilder::new)
                 .records();
     }
 
@@ -246,7 +244,7 @@ public final class MirrorCommandHandler {
     private static MetadataCommandResult configure(ClusterImage image, MetadataCommand.AlterTopic settings) {
         return image.topic(settings.name())
                 .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
-                .map(link -> AlterTopicSettingsHandler.alter(image, settings))
+                .map(link -> AlterTopicSettingsHandler.alter(image, settings, PartitionChangeBuilder::new))
                 .orElse(NOTHING_TO_DO);
     }
 
@@ -310,7 +308,9 @@ public final class MirrorCommandHandler {
         SortedSet<String> removed = new TreeSet<>(Set.of(TopicSettingTable.READ_ONLY.topicKey()));
         return withLink(
                 AlterTopicSettingsHandler.alter(
-                        image, new MetadataCommand.AlterTopic(topic.get().name(), new TreeMap<>(), removed, false)),
+                        image,
+                        new MetadataCommand.AlterTopic(topic.get().name(), new TreeMap<>(), removed, false),
+                        PartitionChangeBuilder::new),
                 link);
     }
 
@@ -340,7 +340,7 @@ public final class MirrorCommandHandler {
                 : link.state() == TopicLink.State.STOPPING
                         && change.endOffsets().size() == topic.partitions().size();
         return fits
-                ? put(next.isReadOnly() ? next : next.withHolds(holdsAfter(image, link, change)))
+                ? put(next.isReadOnly() ? next : next.withHolds(holdsAfter(link, change)))
                 : MetadataCommandResult.refused(
                         ErrorCode.UNSAFE_CHANGE,
                         "topic " + topic.name() + " was changed by another command, and is "
@@ -349,10 +349,9 @@ public final class MirrorCommandHandler {
     }
 
     /** A failover rewinds the groups, so the holds stay until those have caught up. A promotion rewinds nothing. */
-    private static SortedMap<Integer, MirrorHold> holdsAfter(
-            ClusterImage image, TopicLink link, MirrorChange.Advance change) {
+    private static SortedMap<Integer, MirrorHold> holdsAfter(TopicLink link, MirrorChange.Advance change) {
         SortedMap<Integer, MirrorHold> holds = new TreeMap<>();
-        if (change.state() == TopicLink.State.FAILED_OVER && image.supports(Feature.MIRROR_HOLDS)) {
+        if (change.state() == TopicLink.State.FAILED_OVER) {
             for (int partition = 0; partition < change.endOffsets().size(); partition++) {
                 holds.put(partition, link.hold(partition));
             }
@@ -385,9 +384,9 @@ public final class MirrorCommandHandler {
                 : put(link.with(link.findings().withFailures(failures)));
     }
 
-    private static MetadataCommandResult skip(ClusterImage image, TopicLink link, int partition, TopicLink.Gap gap) {
+    private static MetadataCommandResult skip(TopicLink link, int partition, TopicLink.Gap gap) {
         SortedMap<Integer, MirrorHold> holds = new TreeMap<>(link.holds());
-        if (link.isReadOnly() && image.supports(Feature.MIRROR_HOLDS)) {
+        if (link.isReadOnly()) {
             holds.put(partition, link.hold(partition).with(gap));
         }
         SortedMap<Integer, TopicLink.Gap> gaps = new TreeMap<>(link.findings().gaps());

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -49,8 +48,7 @@ public final class MirrorOwnership {
 
     /** Refuses a new topic under a name that is kept for a mirror. A name that is taken or invalid has its own refusal. */
     public static Optional<MetadataCommandReply> checkNewName(ClusterImage image, String name) {
-        if (!image.supports(Feature.MIRROR_OWNERSHIP)
-                || image.topic(name).isPresent()
+        if (image.topic(name).isPresent()
                 || InternalTopic.named(name).isPresent()
                 || TopicNameAndConfigValidator.checkName(name).isPresent()) {
             return Optional.empty();
@@ -95,7 +93,7 @@ public final class MirrorOwnership {
             records.add(new MetadataRecord.RemoveLinkRecord(topic.id()));
             image.mirrors()
                     .named(link.mirror())
-                    .filter(mirror -> !link.isReadOnly() && image.supports(Feature.MIRROR_OWNERSHIP))
+                    .filter(mirror -> !link.isReadOnly())
                     .map(mirror -> image.mirrors().progress(mirror.name()).withDeletedTopic(topic.name()))
                     .ifPresent(progress -> records.add(new MetadataRecord.MirrorProgressRecord(progress)));
         });
@@ -104,7 +102,7 @@ public final class MirrorOwnership {
 
     /** Refuses a mirror's new topic whose name it has lost since it planned that. */
     static Optional<MetadataCommandResult> checkStillKept(ClusterImage image, Mirror mirror, String name) {
-        return !image.supports(Feature.MIRROR_OWNERSHIP) || keeps(image, mirror, name)
+        return keeps(image, mirror, name)
                 ? Optional.empty()
                 : Optional.of(MetadataCommandResult.refused(
                         ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " no longer selects topic " + name));

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand.ReportMissingRecords;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -24,12 +23,7 @@ final class MissingRecordsHandler {
     private MissingRecordsHandler() {}
 
     static MetadataCommandResult decide(ClusterImage image, ReportMissingRecords report) {
-        if (!image.supports(Feature.COMPARED_LOGS)) {
-            return MetadataCommandResult.refused(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster's metadata version is " + image.metadataVersion()
-                            + ", but a report of missing records needs version " + Feature.COMPARED_LOGS.version());
-        }
+
         return BrokerFencingHandler.checkRegistration(image, report.follower())
                 .orElseGet(() -> image.hostedPartition(report.partition())
                         .filter(partition -> isCurrent(partition, report))
@@ -53,7 +47,7 @@ final class MissingRecordsHandler {
             ClusterImage image, PartitionImage partition, ReportMissingRecords report) {
         TopicImage topic = image.hostedTopic(report.partition().topic()).orElseThrow();
         BrokerId leader = new BrokerId(partition.leader());
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
         if (partition.countsInElections(report.follower().id())) {
             draft.markLost(leader, new LostReplica(report.partition(), LostReplica.Cause.DISK, -1, 0));
             new LeaderAndIsrSelector(image).reconcile(draft);

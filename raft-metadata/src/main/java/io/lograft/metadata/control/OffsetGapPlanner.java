@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Computes the ranges of offsets ({@link OffsetGaps}) that a topic skips after a restore from backup or a mirror
- * failover. The topic may have lost its newest records then, and new records must not reuse their offsets. No offsets
- * are skipped before metadata version 7. Does no I/O.
+ * failover. The topic may have lost its newest records then, and new records must not reuse their offsets.  Does no I/O.
  */
 public final class OffsetGapPlanner {
     /** A topic's partitions share so many gaps. A mirror reads them as one setting, of at most 32,767 characters. */
@@ -36,11 +34,9 @@ public final class OffsetGapPlanner {
             MetadataRecord.DeletedTopicRecord shape,
             ToLongFunction<PartitionId> reachedOffsets,
             int jumpCount) {
-        if (!image.supports(Feature.OFFSET_JUMPS)) {
-            return shape;
-        }
+
         MetadataRecord.TopicRecord topic = shape.topic();
-        int keptCount = keptCount(image, shape.partitionCount());
+        int keptCount = keptCount(shape.partitionCount());
         TopicGrowth growth = topic.growth().withGaps(shape.partitionCount(), partition -> {
             PartitionId id = new PartitionId(topic.id(), partition);
             long end = image.remote().log(id).extent().endOffset();
@@ -55,10 +51,8 @@ public final class OffsetGapPlanner {
      */
     static List<MetadataRecord> afterEnds(
             ClusterImage image, TopicImage topic, List<Long> endOffsets, List<Long> reachedOffsets) {
-        if (!image.supports(Feature.OFFSET_JUMPS)) {
-            return List.of();
-        }
-        int keptCount = keptCount(image, endOffsets.size());
+
+        int keptCount = keptCount(endOffsets.size());
         int jumpCount = image.remote().copyRestore().laterJumpCount();
         TopicGrowth growth = topic.growth()
                 .withGaps(
@@ -70,7 +64,7 @@ public final class OffsetGapPlanner {
                 new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
         for (PartitionImage partition : topic.partitions()) {
             if (partition.hasLeader()) {
-                PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+                PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
                 draft.electLeader(new BrokerId(partition.leader()));
                 records.add(draft.buildWithNewEpoch().toRecord(topic.id()));
             }
@@ -122,7 +116,7 @@ public final class OffsetGapPlanner {
         return gaps;
     }
 
-    static int keptCount(ClusterImage image, int partitionCount) {
-        return image.supports(Feature.OLDER_OFFSET_GAPS) ? TOPIC_GAPS_MAX / partitionCount : 0;
+    static int keptCount(int partitionCount) {
+        return TOPIC_GAPS_MAX / partitionCount;
     }
 }

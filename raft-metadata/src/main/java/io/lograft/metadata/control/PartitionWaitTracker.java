@@ -26,13 +26,13 @@ public final class PartitionWaitTracker {
         if (partition.hasLeader()) {
             boolean needsSeveral = !partition.reports().isEmpty()
                     && partition.isr().size() + 1 < topic.effectiveMinIsr(partition)
-                    && PartitionChangeBuilder.of(image, topic, partition)
+                    && new PartitionChangeBuilder(topic, partition)
                             .unconfirmedWinner()
                             .isPresent();
             return needsSeveral ? Optional.of(PartitionWaitReason.WAITING_FOR_MIN_ISR) : Optional.empty();
         }
         LogElection.Result election =
-                new LeaderAndIsrSelector(image).compareLogs(PartitionChangeBuilder.of(image, topic, partition), false);
+                new LeaderAndIsrSelector(image).compareLogs(new PartitionChangeBuilder(topic, partition), false);
         return switch (election.outcome()) {
             case CLEAN, UNCLEAN -> Optional.empty();
             case WAITING_FOR_MEMBER -> Optional.of(PartitionWaitReason.WAITING_FOR_MEMBER);

@@ -1,8 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.MetadataCommand.ElectPreferredLeaders;
-import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -16,8 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds the partitions that their preferred replica could lead but does not, and moves leadership back, a limited
- * number at a time.
+ * Finds the partitions that their preferred replica could lead but does not.
  */
 public final class PreferredLeaderElector {
     private PreferredLeaderElector() {}
@@ -35,22 +31,6 @@ public final class PreferredLeaderElector {
             }
         }
         return misplaced;
-    }
-
-    /** Controllers of 0.2.0 and before submit this command; later ones name the partitions. */
-    static MetadataCommandResult decide(ClusterImage image, ElectPreferredLeaders command) {
-        List<MetadataRecord> records = new ArrayList<>();
-        for (TopicImage topic : image.hostedTopics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                if (records.size() < command.partitionsMax() && isMisplaced(image, partition)) {
-                    PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
-                    draft.electLeader(partition.replicas().get(0).broker());
-                    records.add(draft.build().toRecord(topic.id()));
-                }
-            }
-        }
-        return new MetadataCommandResult(
-                records, MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(records.size())));
     }
 
     private static boolean isUsable(LeaderAndIsrSelector choice, ReplicaAssignment replica) {

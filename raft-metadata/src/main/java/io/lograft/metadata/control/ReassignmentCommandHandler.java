@@ -1,7 +1,6 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -43,25 +42,29 @@ final class ReassignmentCommandHandler {
     private final ClusterImage image;
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
+    private final PartitionChangeBuilder.Factory drafts;
 
-    private ReassignmentCommandHandler(ClusterImage image) {
+    private ReassignmentCommandHandler(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         this.image = image;
         this.choice = new LeaderAndIsrSelector(image);
         this.changes = new PartitionChangeBatch(image);
+        this.drafts = drafts;
     }
 
     /** An operator's reassignments. */
-    static MetadataCommandResult decide(ClusterImage image, ReassignPartitions command) {
-        return decide(image, command, MoveReason.OPERATOR);
+    static MetadataCommandResult decide(
+            ClusterImage image, ReassignPartitions command, PartitionChangeBuilder.Factory drafts) {
+        return decide(image, command, MoveReason.OPERATOR, drafts);
     }
 
-    static MetadataCommandResult decide(ClusterImage image, ReassignPartitions command, MoveReason reason) {
+    static MetadataCommandResult decide(
+            ClusterImage image, ReassignPartitions command, MoveReason reason, PartitionChangeBuilder.Factory drafts) {
         if (command.throttleBytesPerSecond() < 0) {
             return MetadataCommandResult.refused(
                     ErrorCode.INVALID_REQUEST,
                     "a throttle of " + command.throttleBytesPerSecond() + " bytes per second, must not be negative");
         }
-        ReassignmentCommandHandler handler = new ReassignmentCommandHandler(image);
+        ReassignmentCommandHandler handler = new ReassignmentCommandHandler(image, drafts);
         MetadataCommandResult decision = handler.changes.decideAll(command.targets(), target -> {
             Request request = new Request(target.replicas(), List.of(), reason, command.throttleBytesPerSecond());
             return handler.withPartition(
@@ -71,8 +74,9 @@ final class ReassignmentCommandHandler {
     }
 
     /** The controller's reassignments. */
-    static MetadataCommandResult decide(ClusterImage image, MetadataCommand.MoveReplicas command) {
-        ReassignmentCommandHandler handler = new ReassignmentCommandHandler(image);
+    static MetadataCommandResult decide(
+            ClusterImage image, MetadataCommand.MoveReplicas command, PartitionChangeBuilder.Factory drafts) {
+        ReassignmentCommandHandler handler = new ReassignmentCommandHandler(image, drafts);
         return handler.changes.decideAll(command.moves(), move -> {
             Request request =
                     new Request(move.targetIds(), move.target(), move.reason(), move.throttleBytesPerSecond());
@@ -90,7 +94,8 @@ final class ReassignmentCommandHandler {
      * Gives running moves the changed rate of Kafka's throttle. Its removal leaves a move's own throttle alone. The moves
      * of healing follow their own setting.
      */
-    static List<MetadataRecord> rethrottle(ClusterImage image, long formerRate, long rate) {
+    static List<MetadataRecord> rethrottle(
+            ClusterImage image, long formerRate, long rate, PartitionChangeBuilder.Factory drafts) {
         List<PlannedMove> moves = new ArrayList<>();
         for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
@@ -110,7 +115,7 @@ final class ReassignmentCommandHandler {
                                 rate)));
             }
         }
-        return decide(image, new MetadataCommand.MoveReplicas(moves)).records();
+        return decide(image, new MetadataCommand.MoveReplicas(moves), drafts).records();
     }
 
     /** Returns why the broker cannot take a new replica, as a phrase such as "is fenced", or empty if it can. */
@@ -173,16 +178,9 @@ final class ReassignmentCommandHandler {
         }
         Optional<Reassignment> towards = isCancelled
                 ? Optional.empty()
-                : Optional.of(new Reassignment(
-                        target.replicas(),
-                        added,
-                        target.throttleBytesPerSecond(),
-                        storesReasons() ? target.reason() : MoveReason.OPERATOR));
+                : Optional.of(
+                        new Reassignment(target.replicas(), added, target.throttleBytesPerSecond(), target.reason()));
         return assign(name, new Change(topic, partition, next, towards), target.reason());
-    }
-
-    private boolean storesReasons() {
-        return image.supports(Feature.HEALING);
     }
 
     private Optional<MetadataCommandReply> checkReplicas(
@@ -246,7 +244,7 @@ final class ReassignmentCommandHandler {
 
     private MetadataCommandReply assign(String name, Change change, MoveReason reason) {
         PartitionImage partition = change.partition();
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, change.topic(), partition);
+        PartitionChangeBuilder draft = drafts.begin(change.topic(), partition);
         boolean dropsReplica = partition.replicaIds().stream().anyMatch(broker -> !change.isKept(broker));
         List<BrokerId> inSync = change.next().stream()
                 .filter(replica -> partition.isr().contains(replica.broker()) && choice.isLive(replica))
@@ -270,9 +268,7 @@ final class ReassignmentCommandHandler {
             leader = Optional.of(change.isKept(present) ? present : inSync.getFirst());
         }
         draft.assign(change.next(), change.towards(), leader);
-        if (storesReasons()) {
-            draft.updatePinning(reason);
-        }
+        draft.updatePinning(reason);
         choice.reconcile(draft);
         return changes.put(change.id(), draft.build());
     }

@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -38,17 +37,15 @@ public final class ReplicationFactorTopUpPlanner {
         int usual = Math.min(
                 command.defaults().replicationFactor(), image.replicaBrokers().size());
         boolean isShort = command.replicationFactor() == 0 && replicaCount < usual;
-        return isShort && image.supports(Feature.TOPIC_GROWTH)
-                ? TopicGrowth.NONE.withWantedReplicas(usual)
-                : TopicGrowth.NONE;
+        return isShort ? TopicGrowth.NONE.withWantedReplicas(usual) : TopicGrowth.NONE;
     }
 
     /** Returns true if {@link MetadataCommand.AddMissingReplicas} would change the metadata. */
     public static boolean isDue(ClusterImage image) {
-        return !decide(image).records().isEmpty();
+        return !decide(image, PartitionChangeBuilder::new).records().isEmpty();
     }
 
-    static MetadataCommandResult decide(ClusterImage image) {
+    static MetadataCommandResult decide(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         List<MetadataRecord> records = new ArrayList<>();
         List<PartitionTarget> targets = new ArrayList<>();
         for (TopicImage topic : image.hostedTopics()) {
@@ -72,7 +69,8 @@ public final class ReplicationFactorTopUpPlanner {
             records.addAll(ReassignmentCommandHandler.decide(
                             image,
                             new MetadataCommand.ReassignPartitions(targets, throttle, false),
-                            MoveReason.MISSING_REPLICA)
+                            MoveReason.MISSING_REPLICA,
+                            drafts)
                     .records());
         }
         return new MetadataCommandResult(records, MetadataCommandReply.OK);

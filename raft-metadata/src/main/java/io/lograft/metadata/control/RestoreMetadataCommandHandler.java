@@ -35,7 +35,7 @@ public final class RestoreMetadataCommandHandler {
 
     private RestoreMetadataCommandHandler() {}
 
-    static MetadataCommandResult decide(ClusterImage image, RestoreStep step) {
+    static MetadataCommandResult decide(ClusterImage image, RestoreStep step, PartitionChangeBuilder.Factory drafts) {
         return switch (step) {
             case RestoreStep.Undelete undelete -> resumed(image, undelete, undelete(image, undelete));
             case RestoreStep.Begin begin -> begin(image, begin);
@@ -52,7 +52,7 @@ public final class RestoreMetadataCommandHandler {
                                 create.placementSeed(),
                                 0)
                         : noRestoreInProgress();
-            case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found);
+            case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found, drafts);
             case RestoreStep.SkipLost skip -> CopyRestoreHandler.skipLost(image, skip);
             case RestoreStep.SetSchemaIdFloor ids -> CopyRestoreHandler.setSchemaIdFloor(image, ids.floor());
             case RestoreStep.Finish finish -> finish(image, finish.origin());
@@ -72,9 +72,7 @@ public final class RestoreMetadataCommandHandler {
      */
     private static MetadataCommandResult resumed(
             ClusterImage image, RestoreStep.Undelete step, MetadataCommandResult restored) {
-        if (!image.supports(Feature.RESTORE_HOLDS)) {
-            return restored;
-        }
+
         List<MetadataRecord> records = new ArrayList<>();
         for (MetadataRecord record : restored.records()) {
             if (record instanceof TopicRecord topic && topic.id().equals(step.id())) {
@@ -108,7 +106,7 @@ public final class RestoreMetadataCommandHandler {
                             + " cannot be restored: it was purged or remote.storage.delete.delay.ms has passed, and its objects are being deleted");
         }
         String wanted = step.newName().isEmpty() ? name : step.newName();
-        boolean isRenamed = deleted.wasNameReused() || (!wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS));
+        boolean isRenamed = deleted.wasNameReused() || !wanted.equals(name);
         return image.topic(wanted)
                 .map(holder -> underTakenName(image, step, deleted, holder))
                 .or(() -> MirrorOwnership.checkRestore(image, wanted))
@@ -154,31 +152,22 @@ public final class RestoreMetadataCommandHandler {
             boolean isRenamed) {
         Optional<TopicImage> sealed = image.hostedTopic(step.id());
         if (sealed.isPresent()) {
-            TopicImage next = sealed.get()
-                    .withGrowth(inNextIncarnation(image, sealed.get().growth()));
-            return TopicMetadataCommandHandler.checkNewName(image, wanted)
-                    .orElseGet(() -> DeletedTopicSealer.unseal(image, isRenamed ? renamed(next) : next, wanted));
+            TopicImage next = sealed.get().withGrowth(sealed.get().growth().inNextIncarnation());
+            return TopicMetadataCommandHandler.checkNewName(wanted)
+                    .orElseGet(() -> DeletedTopicSealer.unseal(isRenamed ? renamed(next) : next, wanted));
         }
         int jumpCount = image.remote().copyRestore().laterJumpCount();
         DeletedTopicRecord kept =
                 deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, jumpCount);
-        DeletedTopicRecord shape =
-                withGrowth(kept, inNextIncarnation(image, kept.topic().growth()));
+        DeletedTopicRecord shape = withGrowth(kept, kept.topic().growth().inNextIncarnation());
         MetadataCommandResult created =
                 create(image, isRenamed ? renamed(shape) : shape, wanted, step.placementSeed(), step.timeMs());
-        return !image.supports(Feature.RESTORE_EPOCHS)
-                ? created
-                : new MetadataCommandResult(
-                        created.records().stream()
-                                .map(record -> record instanceof PartitionRecord partition
-                                        ? withoutDirectories(partition)
-                                        : record)
-                                .toList(),
-                        created.reply());
-    }
-
-    private static TopicGrowth inNextIncarnation(ClusterImage image, TopicGrowth growth) {
-        return image.supports(Feature.TOPIC_INCARNATIONS) ? growth.inNextIncarnation() : growth;
+        return new MetadataCommandResult(
+                created.records().stream()
+                        .map(record ->
+                                record instanceof PartitionRecord partition ? withoutDirectories(partition) : record)
+                        .toList(),
+                created.reply());
     }
 
     /** Clients number their batches by a topic's name, so leaders have to know from which epoch on it has its name. */
@@ -234,9 +223,7 @@ public final class RestoreMetadataCommandHandler {
                 former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
         // The topic is as durable as it was, also if this cluster's defaults are others.
         SortedMap<String, String> own = new TreeMap<>(topic.configs());
-        if (image.supports(Feature.SETTING_LAYERS)) {
-            own.putAll(DurabilityDefaults.toKeep(topic, DurabilityDefaults.of(image)));
-        }
+        own.putAll(DurabilityDefaults.toKeep(topic, DurabilityDefaults.of(image)));
         MetadataCommandResult created = TopicMetadataCommandHandler.create(
                 image,
                 new MetadataCommand.CreateTopic(topic.id(), name, 0, 0, own, asBefore, placementSeed, false, false));
@@ -245,8 +232,7 @@ public final class RestoreMetadataCommandHandler {
             records.add(
                     switch (record) {
                         case PartitionRecord partition -> continued(partition, former.nextEpoch());
-                        case TopicRecord fresh
-                        when image.supports(Feature.RESTORE_EPOCHS) -> continued(image, fresh, former, restoredMs);
+                        case TopicRecord fresh -> continued(fresh, former, restoredMs);
                         default -> record;
                     });
         }
@@ -260,10 +246,8 @@ public final class RestoreMetadataCommandHandler {
      * Groups need the epoch to lower their offsets, and the times to read added partitions from their start. A topic that
      * has lost nothing does not count as restored.
      */
-    private static TopicRecord continued(
-            ClusterImage image, TopicRecord created, DeletedTopicRecord former, long restoredMs) {
-        boolean isLossless =
-                former.hasAllTails() && former.topic().restoredEpoch() == 0 && image.supports(Feature.LOSSLESS_EPOCHS);
+    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former, long restoredMs) {
+        boolean isLossless = former.hasAllTails() && former.topic().restoredEpoch() == 0;
         return new TopicRecord(
                 created.id(),
                 created.name(),
@@ -297,10 +281,7 @@ public final class RestoreMetadataCommandHandler {
 
     /** The records that were not uploaded are lost, so the epoch before this one counts as unclean. */
     static PartitionRecord continued(PartitionRecord created, int epoch) {
-        return startingAt(created, epoch, epoch - 1);
-    }
 
-    private static PartitionRecord startingAt(PartitionRecord created, int epoch, int lastUncleanEpoch) {
         return new PartitionRecord(
                 created.id(),
                 created.replicas(),
@@ -310,7 +291,7 @@ public final class RestoreMetadataCommandHandler {
                 created.leader(),
                 epoch,
                 epoch,
-                lastUncleanEpoch,
+                epoch - 1,
                 Optional.empty());
     }
 
@@ -318,13 +299,8 @@ public final class RestoreMetadataCommandHandler {
      * In a restored topic, every epoch below that of the restore stands for offsets from before it. The restore may
      * have lost a partition with this number, so a reader that names such an epoch is told that its records are gone.
      */
-    static PartitionRecord addedTo(ClusterImage image, TopicImage topic, PartitionRecord created) {
-        if (topic.restoredEpoch() == 0) {
-            return created;
-        }
-        return image.supports(Feature.RESTORE_HOLDS)
-                ? continued(created, topic.restoredEpoch())
-                : startingAt(created, topic.restoredEpoch(), created.lastUncleanEpoch());
+    static PartitionRecord addedTo(TopicImage topic, PartitionRecord created) {
+        return topic.restoredEpoch() == 0 ? created : continued(created, topic.restoredEpoch());
     }
 
     /** Why this cluster cannot be restored from that one; empty if it can, or if that restore has begun already. */

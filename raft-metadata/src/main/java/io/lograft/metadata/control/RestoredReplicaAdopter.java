@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -34,10 +33,11 @@ public final class RestoredReplicaAdopter {
      * have diverged.
      */
     public static boolean acceptsAdoption(ClusterImage image, PartitionImage partition) {
-        return image.supports(Feature.REPLICA_ADOPTION) && MetadataBackupRestorer.awaitsResume(image, partition);
+        return MetadataBackupRestorer.awaitsResume(image, partition);
     }
 
-    static MetadataCommandResult adopt(ClusterImage image, RestoreStep.AdoptReplicas step) {
+    static MetadataCommandResult adopt(
+            ClusterImage image, RestoreStep.AdoptReplicas step, PartitionChangeBuilder.Factory drafts) {
         if (image.broker(step.broker())
                 .filter(broker -> !broker.isLive() && broker.hasDirectory(step.directory()))
                 .isEmpty()) {
@@ -50,19 +50,19 @@ public final class RestoredReplicaAdopter {
             image.hostedTopic(log.partition().topic())
                     .ifPresent(topic -> topic.partition(log.partition().partition())
                             .filter(partition -> acceptsAdoption(image, partition))
-                            .ifPresent(partition -> records.add(
-                                    with(image, topic, partition, location, log).toRecord(topic.id()))));
+                            .ifPresent(partition -> records.add(with(topic, partition, location, log, drafts)
+                                    .toRecord(topic.id()))));
         }
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
     }
 
     private static PartitionImage with(
-            ClusterImage image,
             TopicImage topic,
             PartitionImage partition,
             ReplicaAssignment location,
-            LostReplica log) {
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+            LostReplica log,
+            PartitionChangeBuilder.Factory drafts) {
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         if (partition.isReplica(location.broker())) {
             draft.moveTo(location.broker(), location.directory());
         } else {

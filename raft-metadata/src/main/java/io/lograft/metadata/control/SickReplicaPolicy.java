@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.ReplicaHealthLevel;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -27,11 +26,11 @@ import java.util.stream.Stream;
 public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
 
     /** Returns the partition with its leader and ISR adjusted to the health verdicts. */
-    PartitionImage apply(TopicImage topic) {
+    PartitionImage apply(TopicImage topic, PartitionChangeBuilder.Factory drafts) {
         if (!partition.hasLeader() || partition.isr().stream().allMatch(this::isHealthy)) {
             return partition;
         }
-        PartitionChangeBuilder draft = PartitionChangeBuilder.of(image, topic, partition);
+        PartitionChangeBuilder draft = drafts.begin(topic, partition);
         long healthyCount = partition.isr().stream().filter(this::isHealthy).count();
         List<BrokerId> kept = fittestFirst(partition.isr().stream())
                 .limit(Math.max(healthyCount, topic.effectiveMinIsr(partition)))
@@ -51,7 +50,7 @@ public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
         if (!partition.isLedBy(fittest)) {
             draft.electLeader(fittest);
         }
-        if (!kept.contains(fittest) && image.supports(Feature.SLOW_BROKERS)) {
+        if (!kept.contains(fittest)) {
             // The replica that has joined the ISR may be all that a reassignment has waited for.
             selector.finishReassignment(draft);
         }

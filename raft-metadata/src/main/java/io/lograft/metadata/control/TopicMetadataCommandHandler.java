@@ -1,6 +1,5 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand.AddPartitions;
 import io.lograft.metadata.command.MetadataCommand.CreateTopic;
 import io.lograft.metadata.command.MetadataCommand.DeleteTopic;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Handles the metadata commands that create topics, delete topics and add partitions. */
 final class TopicMetadataCommandHandler {
@@ -52,8 +50,7 @@ final class TopicMetadataCommandHandler {
             return new MetadataCommandResult(List.of(), refusal.get());
         }
         Optional<TopicImage> present = image.topic(command.name());
-        Optional<InternalTopic> reserved =
-                InternalTopic.named(command.name()).filter(topic -> topic.isReservedIn(image.metadataVersion()));
+        Optional<InternalTopic> reserved = InternalTopic.named(command.name());
         // A topic that a user created before its name was reserved exists like any other.
         boolean isUsers = present.isPresent() && present.get().internalTopic().isEmpty();
         if (reserved.isPresent() && !command.internal() && !isUsers) {
@@ -116,10 +113,9 @@ final class TopicMetadataCommandHandler {
     }
 
     /** Returns a refusal if the name is invalid, or reserved for an internal topic. */
-    static Optional<MetadataCommandResult> checkNewName(ClusterImage image, String name) {
+    static Optional<MetadataCommandResult> checkNewName(String name) {
         return TopicNameAndConfigValidator.checkName(name)
                 .or(() -> InternalTopic.named(name)
-                        .filter(topic -> topic.isReservedIn(image.metadataVersion()))
                         .map(reserved ->
                                 MetadataCommandReply.refused(ErrorCode.INVALID_TOPIC_NAME, reserved.refusalToCreate())))
                 .map(refusal -> new MetadataCommandResult(List.of(), refusal));
@@ -138,7 +134,7 @@ final class TopicMetadataCommandHandler {
         }
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();
-        List<MetadataRecord> records = new ArrayList<>(DeletedTopicSealer.sealOrRemove(image, topic.get()));
+        List<MetadataRecord> records = new ArrayList<>(DeletedTopicSealer.sealOrRemove(topic.get()));
         records.addAll(MirrorOwnership.unlink(image, topic.get()));
         RemoteLogMetadataCommandHandler.markerOf(image, topic.get()).ifPresent(records::add);
         records.addAll(DeletedTopicNames.markPredecessors(image, topic.get()));
@@ -253,7 +249,7 @@ final class TopicMetadataCommandHandler {
                     hasUploads
                             ? RestoreMetadataCommandHandler.continued(
                                     created, RestoreMetadataCommandHandler.nextEpoch(topic))
-                            : RestoreMetadataCommandHandler.addedTo(image, topic, created));
+                            : RestoreMetadataCommandHandler.addedTo(topic, created));
         }
         return new MetadataCommandResult(
                 records,
@@ -269,14 +265,12 @@ final class TopicMetadataCommandHandler {
 
     /** Builds the topic's record, in which the effective minimum ISR and flush mode have fields of their own. */
     private static TopicRecord topicRecord(ClusterImage image, CreateTopic command, TopicGrowth growth) {
-        SortedMap<String, String> configs = new TreeMap<>(command.configs());
-        Map<String, String> layered = image.supports(Feature.SETTING_LAYERS)
-                ? DurabilityDefaults.layered(DurabilityDefaults.of(image), configs)
-                : configs;
+        SortedMap<String, String> configs = command.configs();
+        Map<String, String> layered = DurabilityDefaults.layered(DurabilityDefaults.of(image), configs);
         int minimum = DurabilityDefaults.minimum(layered, command.defaults().minInsyncReplicas());
         FlushMode flushMode =
                 DurabilityDefaults.flushMode(layered, command.defaults().flushMode());
-        DurabilityDefaults.dropUnstored(configs, image.metadataVersion());
+
         return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth);
     }
 }

@@ -2,14 +2,11 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommandReply;
-import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
-import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.FlushMode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,8 +54,8 @@ public final class TopicNameAndConfigValidator {
                 return Optional.of(unknown(config.getKey()));
             }
             String name = "topic setting " + config.getKey();
-            Optional<MetadataCommandReply> refusal = checkValue(name, setting, config.getValue(), metadataVersion)
-                    .or(() -> checkKey(setting, metadataVersion));
+            Optional<MetadataCommandReply> refusal =
+                    checkValue(name, setting, config.getValue()).or(() -> checkKey(setting, metadataVersion));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -67,54 +64,25 @@ public final class TopicNameAndConfigValidator {
     }
 
     /** Returns a refusal if the value is not allowed. {@code name} identifies the setting in the message. */
-    static Optional<MetadataCommandReply> checkValue(
-            String name, Setting<?> setting, String value, int metadataVersion) {
-        if (setting.equals(TopicSettingTable.FLUSH_MODE)
-                && value.equalsIgnoreCase(FlushMode.QUORUM.name())
-                && !Feature.QUORUM_FLUSH.isSupportedAt(metadataVersion)) {
-            return Optional.of(tooNew(name + "=" + value, Feature.QUORUM_FLUSH.version(), metadataVersion));
-        }
+    static Optional<MetadataCommandReply> checkValue(String name, Setting<?> setting, String value) {
         return setting.allows(value)
-                ? checkVersion(
-                        name + "=" + abbreviate(value), setting.values().needsKafkaParity(value), metadataVersion)
+                ? Optional.empty()
                 : Optional.of(MetadataCommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         name + " is '" + abbreviate(value) + "', allowed is " + setting.allowed()));
     }
 
-    /** Refuses what earlier builds refuse, as long as the cluster may have one. Old log entries then replay alike. */
-    static Optional<MetadataCommandReply> checkVersion(String what, boolean needsKafkaParity, int metadataVersion) {
-        return needsKafkaParity && !Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
-                ? Optional.of(tooNew(what, Feature.EXTENDED_SETTINGS.version(), metadataVersion))
-                : Optional.empty();
-    }
-
     private static Optional<MetadataCommandReply> checkKey(Setting<?> setting, int metadataVersion) {
         String name = "topic setting " + setting.topicKey();
         return missingFeature(setting, metadataVersion)
-                .map(feature -> tooNew(name, feature.version(), metadataVersion))
-                .or(() -> checkVersion(name, setting.isNewInMetadata(), metadataVersion));
+                .map(feature -> tooNew(name, feature.version(), metadataVersion));
     }
 
-    /**
-     * Returns the feature that a topic setting waits for at this version, if it is newer than
-     * {@link Feature#EXTENDED_SETTINGS}.
-     */
+    /** Returns the feature that a topic setting waits for at this version. */
     public static Optional<Feature> missingFeature(Setting<?> setting, int metadataVersion) {
-        return featureOf(setting).filter(feature -> !feature.isSupportedAt(metadataVersion));
-    }
-
-    private static Optional<Feature> featureOf(Setting<?> setting) {
-        if (setting.equals(RemoteStorageSettingTable.RESTORE_HOLD)) {
-            return Optional.of(Feature.RESTORE_HOLDS);
-        }
-        if (setting.equals(TopicSettingTable.UNCONFIRMED_CHANGELOG)) {
-            return Optional.of(Feature.UNCONFIRMED_CHANGELOGS);
-        }
-        if (KafkaCompatibilitySettingTable.isOfKafka44(setting.key())) {
-            return Optional.of(Feature.KAFKA_4_4_SETTINGS);
-        }
-        return setting.section() == SettingSection.SCHEMAS ? Optional.of(Feature.SCHEMAS) : Optional.empty();
+        return Optional.of(Feature.UNCONFIRMED_CHANGELOGS)
+                .filter(feature -> setting.equals(TopicSettingTable.UNCONFIRMED_CHANGELOG)
+                        && !feature.isSupportedAt(metadataVersion));
     }
 
     static MetadataCommandReply tooNew(String what, int neededVersion, int metadataVersion) {

@@ -40,7 +40,6 @@ public final class TopicNameExchange {
         SortedMap<String, String> configs = new TreeMap<>(holder.configs());
         configs.put(TopicSettingTable.READ_ONLY.topicKey(), "true");
         TopicImage next = holder.withGrowth(holder.growth().inNextIncarnation());
-        return Optional.of(
-                DeletedTopicSealer.renamed(image, RestoreMetadataCommandHandler.renamed(next), newName, configs));
+        return Optional.of(DeletedTopicSealer.renamed(RestoreMetadataCommandHandler.renamed(next), newName, configs));
     }
 }

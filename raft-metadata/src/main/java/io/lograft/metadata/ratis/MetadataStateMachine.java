@@ -8,7 +8,6 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
@@ -200,7 +199,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 return Message.EMPTY;
             }
             MetadataCommand command = MetadataCommandCodec.fromBytes(commandBytes);
-            decision = MetadataCommandDispatcher.decide(before, at.getIndex(), command);
+            decision = LogEntryDecider.decide(before, at.getIndex(), command);
             after = decision.records().isEmpty()
                     ? before
                     : requireKnown(before.apply(at.getIndex(), decision.records()));

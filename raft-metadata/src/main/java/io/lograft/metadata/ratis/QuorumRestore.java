@@ -3,7 +3,6 @@ package io.lograft.metadata.ratis;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +50,7 @@ public final class QuorumRestore {
                             MetadataCommandCodec.fromBytes(MetadataStateMachine.commandBytes(entry.proto()));
                     image = image.apply(
                             entry.index(),
-                            MetadataCommandDispatcher.decide(image, entry.index(), command)
+                            LogEntryDecider.decide(image, entry.index(), command)
                                     .records());
                 }
             }

@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
  *
  * <p>For a setting that is stored in the cluster metadata, later releases must not change which texts {@link #parse}
  * accepts. Every voter of the metadata quorum validates a new value itself, and all must agree even if they run
- * different releases. The one exception is the texts for which {@link #needsKafkaParity} returns true, which are
- * accepted only from metadata version 5 on.
+ * different releases.
  */
 public interface AllowedSettingValues<T> {
     SettingType type();
@@ -31,11 +30,6 @@ public interface AllowedSettingValues<T> {
 
     /** Reads a plain value. Throws IllegalArgumentException if it is not allowed. */
     T parse(String plain);
-
-    /** Returns true if the metadata quorum refused this normalized value before metadata version 5. */
-    default boolean needsKafkaParity(String plain) {
-        return false;
-    }
 
     /** Returns true if the empty string is a value in its own right, and false if it stands for the default. */
     default boolean hasEmptyValue() {
@@ -140,15 +134,11 @@ public interface AllowedSettingValues<T> {
 
         @Override
         public Double parse(String plain) {
-            if (!DECIMAL.matcher(plain).matches() && !needsKafkaParity(plain)) {
+            if (!DECIMAL.matcher(plain).matches()
+                    && !LONG_OR_SCIENTIFIC.matcher(plain).matches()) {
                 throw new NumberFormatException("out of range");
             }
             return Double.valueOf(plain);
-        }
-
-        @Override
-        public boolean needsKafkaParity(String plain) {
-            return LONG_OR_SCIENTIFIC.matcher(plain).matches();
         }
     }
 
@@ -207,11 +197,6 @@ public interface AllowedSettingValues<T> {
                 throw new IllegalArgumentException();
             }
             return Set.copyOf(chosen);
-        }
-
-        @Override
-        public boolean needsKafkaParity(String plain) {
-            return plain.isEmpty();
         }
 
         @Override

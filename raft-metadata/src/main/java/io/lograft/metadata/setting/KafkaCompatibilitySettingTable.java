@@ -99,17 +99,6 @@ public final class KafkaCompatibilitySettingTable {
 
     private KafkaCompatibilitySettingTable() {}
 
-    /** Returns true for the key of a setting that Kafka 4.3 or 4.4 added, which needs a later metadata version. */
-    public static boolean isOfKafka44(String key) {
-        return Stream.of(
-                        REMOTE_COPY_LAG_MS,
-                        REMOTE_COPY_LAG_BYTES,
-                        CONSUMER_ASSIGNMENT_INTERVAL,
-                        SHARE_ASSIGNMENT_INTERVAL,
-                        ProducedRecordSettingTable.DECOMPRESSED_RECORD_BYTES_MAX)
-                .anyMatch(setting -> setting.key().equals(key));
-    }
-
     private static <T> SettingBuilder<T> ofKafkaTopics(String key, AllowedSettingValues<T> values) {
         return ROWS.withoutBrokerKey(values).topicKey(key).newInMetadata();
     }

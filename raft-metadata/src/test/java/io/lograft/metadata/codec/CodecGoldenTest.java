@@ -17,7 +17,6 @@ import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
@@ -178,12 +177,11 @@ final class CodecGoldenTest {
     }
 
     @Test
-    void theTimeOfATopicsRestoreIsStoredFromVersionSixOn() {
+    void theTimeOfATopicsRestoreIsStored() {
         MetadataCommand command = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(TOPIC, 1, "", 7_000));
         MetadataRecord record = new MetadataRecord.TopicRecord(
                 TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(), false, TopicGrowth.NONE, 3, 7_000);
 
-        assertThat(command.neededVersion()).isEqualTo(Feature.HEALING.version());
         assertThat(MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)))
                 .isEqualTo(command);
         assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))

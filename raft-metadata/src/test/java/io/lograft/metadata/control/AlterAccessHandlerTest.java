@@ -12,6 +12,7 @@ import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.LogEntryDecider;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -61,7 +62,8 @@ class AlterAccessHandlerTest {
     }
 
     private MetadataCommandResult alter(List<AccessEntry> put, List<AccessEntry> remove) {
-        MetadataCommandResult decision = AlterAccessHandler.decide(image, new MetadataCommand.AlterAccess(put, remove));
+        MetadataCommandResult decision =
+                LogEntryDecider.decide(image, image.index() + 1, new MetadataCommand.AlterAccess(put, remove));
         image = image.apply(image.index() + 1, decision.records());
         return decision;
     }

@@ -3,7 +3,6 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
@@ -62,9 +61,9 @@ final class BrokerRemovalHandlerTest {
         world.useVersion(MetadataVersion.FIRST);
         world.submit(new MetadataCommand.FenceBrokers(List.of(world.ref(3))));
         assertThat(forget(3).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        raise(Feature.FORGET_BROKER.version());
+        raise(2);
         raise(MetadataVersion.FIRST);
-        assertThat(world.image().metadataVersion()).isEqualTo(Feature.FORGET_BROKER.version());
+        assertThat(world.image().metadataVersion()).isEqualTo(2);
         assertThat(forget(3).isOk()).isTrue();
     }
 

@@ -3,7 +3,6 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -15,6 +14,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DurabilityDefaultsTest {
     private static final String MINIMUM = "min.insync.replicas";
     private static final String MODE = "flush.mode";
-    private static final int VERSION = Feature.SETTING_LAYERS.version();
+    private static final int VERSION = 8;
 
     private final MetadataWorld world = MetadataWorld.withBrokers(3);
 
@@ -52,18 +52,6 @@ final class DurabilityDefaultsTest {
 
         alter(world, SettingsOwner.ALL_BROKERS, Map.of(), MINIMUM, MODE, "file." + MINIMUM, "file." + MODE);
         assertThat(durability("plain")).isEqualTo("2 COMMIT");
-    }
-
-    @Test
-    void aFilesQuorumWaitsForItsMetadataVersion() {
-        world.useVersion(MetadataVersion.FIRST);
-        TopicDefaults file = new TopicDefaults(1, 3, 2, FlushMode.QUORUM);
-        ConfiguredTopicDefaults configured = new ConfiguredTopicDefaults(file);
-        assertThat(configured.resolve(world.image()).flushMode()).isEqualTo(FlushMode.COMMIT);
-
-        world.submit(new MetadataCommand.RaiseMetadataVersion(Feature.QUORUM_FLUSH.version()));
-
-        assertThat(configured.resolve(world.image())).isEqualTo(file);
     }
 
     @Test
@@ -177,9 +165,9 @@ final class DurabilityDefaultsTest {
         }
         create("bounded", files.get(1), Map.of("flush.ms", "5", MODE, "os"), false);
         List<String> names = List.of("through-1", "through-2", "through-3", "bounded");
-        assertThat(announce(1, 1, "os").message()).contains("needs metadata version 8");
-        assertThat(alter(world, SettingsOwner.ALL_BROKERS, Map.of(MINIMUM, "1")).message())
-                .contains("needs metadata version 8");
+        assertThat(announce(1, 1, "os").error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(alter(world, SettingsOwner.ALL_BROKERS, Map.of(MINIMUM, "1")).error())
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
 
         world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
         for (int id : List.of(first, second, third)) {

@@ -2,7 +2,6 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
@@ -74,10 +73,10 @@ final class DynamicSettingsTest {
 
     @Test
     void rolesAndOneBrokersTopicDefaultsWaitForTheirMetadataVersion() {
-        world.useVersion(Feature.EXTENDED_SETTINGS.version() - 1);
+        world.useVersion(4);
 
-        assertThat(set(BROKER_2, "process.roles", "controller").message()).contains("lograft metadata upgrade");
-        assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(set(BROKER_2, "process.roles", "controller").error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
@@ -42,7 +41,7 @@ final class KafkaAddressesTest {
 
     @Test
     void votersThatDoNotKnowTheCommandNeverGetIt() {
-        world.useVersion(Feature.KAFKA_ADDRESSES.version() - 1);
+        world.useVersion(1);
         assertThat(announce(world.ref(2)).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(known()).isEmpty();
     }

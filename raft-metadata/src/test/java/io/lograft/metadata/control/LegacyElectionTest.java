@@ -6,6 +6,7 @@ import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.LogEntryDecider;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32;
@@ -39,7 +40,7 @@ class LegacyElectionTest {
                 MetadataCommand command = step % 50 == 49
                         ? RandomCommands.judge(random, image)
                         : RandomCommands.command(random, image, metadataVersion);
-                List<MetadataRecord> records = MetadataCommandDispatcher.decide(image, image.index() + 1, command)
+                List<MetadataRecord> records = LogEntryDecider.decide(image, image.index() + 1, command)
                         .records();
                 records.stream()
                         .filter(MetadataRecord.PartitionRecord.class::isInstance)

@@ -3,7 +3,6 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -83,14 +82,13 @@ public final class MetadataInvariants {
                     && partition.isr().containsAll(change.target());
             assertThat(isDue).as(what).isEqualTo(isDue && isAwaited(image, partition, change));
         });
-        boolean keepsFormerMembers =
-                image.supports(Feature.COMPARED_LOGS) || partition.commitMode() != FlushMode.COMMIT;
+        boolean keepsFormerMembers = comparesLogs(image) || partition.commitMode() != FlushMode.COMMIT;
         if (!partition.eligible().isEmpty() && !keepsFormerMembers) {
             assertThat(partition.isr().size()).as(what).isLessThan(topic.effectiveMinIsr(partition));
         }
         assertThat(partition.eligible()).as(what).noneMatch(partition::isDoubtful);
         if (isUnconfirmed(partition)) {
-            assertThat(image.supports(Feature.COMPARED_LOGS)).as(what).isTrue();
+            assertThat(comparesLogs(image)).as(what).isTrue();
             assertThat(partition.isr()).as(what).hasSize(1);
             assertThat(partition.eligible().size() + partition.doubtful().size())
                     .as(what)
@@ -172,7 +170,7 @@ public final class MetadataInvariants {
         boolean isSafe = !after.hasLeader()
                 || before.isr().contains(new BrokerId(after.leader()))
                 || before.eligible().contains(new BrokerId(after.leader()))
-                || ((image.supports(Feature.COMPARED_LOGS) || before.commitMode() == FlushMode.QUORUM)
+                || ((comparesLogs(image) || before.commitMode() == FlushMode.QUORUM)
                         && before.isDoubtful(new BrokerId(after.leader())))
                 || hasReturned(command, before, new BrokerId(after.leader()))
                 || joining.contains(new BrokerId(after.leader()));
@@ -180,9 +178,7 @@ public final class MetadataInvariants {
                 command instanceof MetadataCommand.ReportMissingRecords && after.leader() == before.leader();
         if (hasMissingRecords) {
             assertThat(after.isUnclean()).as(what).isTrue();
-        } else if (after.isUnclean()
-                && after.leaderEpoch() != before.leaderEpoch()
-                && image.supports(Feature.COMPARED_LOGS)) {
+        } else if (after.isUnclean() && after.leaderEpoch() != before.leaderEpoch() && comparesLogs(image)) {
             assertThat(after.isr()).as(what).containsExactly(new BrokerId(after.leader()));
             assertThat(after.eligible()).as(what).isEmpty();
             assertThat(after.reports()).as(what).isEmpty();
@@ -284,5 +280,10 @@ public final class MetadataInvariants {
         return image.broker(replica.broker())
                 .filter(broker -> broker.isLive() && broker.hasDirectory(replica.directory()))
                 .isPresent();
+    }
+
+    /** The rules of older versions apply only while an old log is replayed. */
+    private static boolean comparesLogs(ClusterImage image) {
+        return image.metadataVersion() >= 9;
     }
 }

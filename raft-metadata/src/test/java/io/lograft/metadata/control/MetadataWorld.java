@@ -13,6 +13,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.ratis.LogEntryDecider;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -65,7 +66,7 @@ public final class MetadataWorld {
 
     public MetadataCommandReply submit(MetadataCommand command) {
         long index = image.index() + 1;
-        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, index, command);
+        MetadataCommandResult decision = LogEntryDecider.decide(image, index, command);
         ClusterImage after = image.apply(index, decision.records());
         invariants.check(image, command, after);
         history.add(decision.records());

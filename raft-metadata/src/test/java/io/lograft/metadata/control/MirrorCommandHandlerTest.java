@@ -8,7 +8,6 @@ import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -21,6 +20,7 @@ import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.LogEntryDecider;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
@@ -74,15 +74,6 @@ class MirrorCommandHandlerTest {
                 .isEqualTo(ErrorCode.MIRROR_ALREADY_EXISTS);
         assertThat(submit(new MirrorChange.Define(mirror("a/b", "other"))).error())
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
-    }
-
-    @Test
-    void anOlderMetadataVersionNamesTheUpgrade() {
-        image = ClusterImage.empty();
-        accept(new MetadataCommand.FormCluster("own-id", Feature.ACCESS_CONTROL.version()));
-
-        assertThat(MirrorCommandHandler.check(image, MIRROR).orElseThrow().message())
-                .contains("lograft metadata upgrade");
     }
 
     @Test
@@ -336,7 +327,7 @@ class MirrorCommandHandlerTest {
     private MetadataCommandReply submit(MetadataCommand command) {
         assertThat(MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)))
                 .isEqualTo(command);
-        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
+        MetadataCommandResult decision = LogEntryDecider.decide(image, image.index() + 1, command);
         decision.records()
                 .forEach(record -> assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))
                         .isEqualTo(record));

@@ -4,13 +4,13 @@ import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -170,10 +170,10 @@ class PowerLossElectionTest {
 
     @Test
     void quorumNeedsItsMetadataVersion() {
-        world.useVersion(Feature.QUORUM_FLUSH.version() - 1);
+        world.useVersion(7);
         world.topic("orders", 1, 3, Map.of());
 
-        assertThat(world.submit(alter("quorum")).message()).contains("needs metadata version 8");
+        assertThat(world.submit(alter("quorum")).error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
 
     private static MetadataCommand alter(String mode) {

@@ -9,7 +9,6 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.EpochGap;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
@@ -41,12 +40,12 @@ import java.util.stream.Stream;
  * Draws metadata commands, good and bad, for an image. {@link LegacyElectionTest} and {@link ReleasedDecisionsTest} rely
  * on the draws for the released versions, so a new kind of command must be drawn only at the version that has it.
  */
-final class RandomCommands {
+public final class RandomCommands {
     private static final int BROKERS = 5;
 
     private RandomCommands() {}
 
-    static MetadataCommand judge(Random random, ClusterImage image) {
+    public static MetadataCommand judge(Random random, ClusterImage image) {
         BrokerRef broker = broker(random, image);
         List<HealthVerdict> verdicts = Stream.concat(
                         directories(image, broker).stream(), Stream.of(DirectoryId.UNASSIGNED))
@@ -62,8 +61,8 @@ final class RandomCommands {
         return new MetadataCommand.JudgeBroker(broker, verdicts);
     }
 
-    static MetadataCommand command(Random random, ClusterImage image, int versionMax) {
-        if (image.supports(Feature.COMPARED_LOGS) && random.nextInt(20) == 0) {
+    public static MetadataCommand command(Random random, ClusterImage image, int versionMax) {
+        if (image.metadataVersion() >= 9 && random.nextInt(20) == 0) {
             return random.nextBoolean()
                     ? missingRecords(random, image)
                     : elect(random, image, PartitionElectionKind.AFTER_WAIT);
@@ -82,7 +81,7 @@ final class RandomCommands {
             }
             return new MetadataCommand.FenceBrokers(brokers);
         } else if (kind < 45) {
-            if (kind == 44 && image.supports(Feature.UNDRAIN)) {
+            if (kind == 44 && image.metadataVersion() >= 7) {
                 return new MetadataCommand.UndrainBroker(broker(random, image));
             }
             return new MetadataCommand.DrainBroker(broker(random, image), random.nextBoolean());
@@ -308,15 +307,14 @@ final class RandomCommands {
             return lost;
         }
         LostReplica.Cause cause = random.nextInt(3) == 0 ? LostReplica.Cause.DISK : LostReplica.Cause.UNFLUSHED_TAIL;
-        if (image.supports(Feature.COMPARED_LOGS) && random.nextBoolean()) {
+        if (image.metadataVersion() >= 9 && random.nextBoolean()) {
             cause = LostReplica.Cause.RESTART;
         }
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReplica(broker.id()) && random.nextInt(4) != 0) {
-                    boolean isMissing = cause == LostReplica.Cause.DISK
-                            && image.supports(Feature.RETURNING_LOGS)
-                            && random.nextBoolean();
+                    boolean isMissing =
+                            cause == LostReplica.Cause.DISK && image.metadataVersion() >= 10 && random.nextBoolean();
                     lost.add(new LostReplica(
                             new PartitionId(topic.id(), partition.partition()),
                             cause,
@@ -360,7 +358,7 @@ final class RandomCommands {
                 partition.partitionEpoch() - (wrong == 3 ? 1 : 0),
                 members,
                 random.nextBoolean() ? topic.flushMode() : FlushMode.COMMIT,
-                image.supports(Feature.COMPARED_LOGS) && random.nextInt(4) == 0 ? new EpochGap(0, 2) : EpochGap.NONE));
+                image.metadataVersion() >= 9 && random.nextInt(4) == 0 ? new EpochGap(0, 2) : EpochGap.NONE));
     }
 
     private static AccessEntry entry(Random random) {

@@ -104,7 +104,7 @@ final class RandomCommandsTest {
             for (TopicImage topic : world.image().topics()) {
                 assertThat(topic.partitions())
                         .allMatch(partition -> new SickReplicaPolicy(world.image(), partition)
-                                .apply(topic)
+                                .apply(topic, PartitionChangeBuilder::new)
                                 .equals(partition));
             }
         }

@@ -7,6 +7,7 @@ import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.ImageDigest;
+import io.lograft.metadata.ratis.LogEntryDecider;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.UUID;
@@ -72,7 +73,7 @@ final class ReleasedDecisionsTest {
             long index = image.index() + 1;
             byte[] entry = MetadataCommandCodec.toBytes(repeatable(command, index));
             MetadataCommandResult decision =
-                    MetadataCommandDispatcher.decide(image, index, MetadataCommandCodec.fromBytes(entry));
+                    LogEntryDecider.decide(image, index, MetadataCommandCodec.fromBytes(entry));
             commands.update(entry);
             decision.records().forEach(record -> records.update(MetadataRecordCodec.toBytes(record)));
             image = image.apply(index, decision.records());

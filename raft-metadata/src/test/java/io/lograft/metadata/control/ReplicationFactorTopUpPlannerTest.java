@@ -2,7 +2,6 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.TopicGrowth;
@@ -43,7 +42,7 @@ class ReplicationFactorTopUpPlannerTest {
 
     @Test
     void votersOfEarlierBuildsWouldDecideOtherwise() {
-        world.useVersion(Feature.TOPIC_GROWTH.version() - 1);
+        world.useVersion(2);
         madeWithoutBroker3(0);
         assertThat(world.topic("orders").orElseThrow().growth()).isEqualTo(TopicGrowth.NONE);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
@@ -43,7 +42,7 @@ final class RestoreMetadataCommandHandlerTest {
     /** Only a restore that loses records has this time, as one of a topic that was deleted without a last upload. */
     @Test
     void theTopicKeepsTheTimeOfItsRestoreWhenItsSettingsChange() {
-        world.useVersion(Feature.SEALED_TOPICS.version() - 1);
+        world.useVersion(6);
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
@@ -70,7 +69,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void theUncleanEpochOfAnAddedPartitionWaitsForItsMetadataVersion() {
-        PartitionId first = restoreWithLoss(Feature.RESTORE_HOLDS.version() - 1);
+        PartitionId first = restoreWithLoss(7);
 
         world.submit(new MetadataCommand.AddPartitions("orders", 2, 0));
 
@@ -139,7 +138,7 @@ final class RestoreMetadataCommandHandlerTest {
 
     @Test
     void aTopicThatWasRestoredBeforeThereWereIncarnationsKeepsItsName() {
-        world.useVersion(Feature.RESTORE_EPOCHS.version());
+        world.useVersion(6);
         PartitionId older = deleteOrders();
         PartitionId newer = deleteOrders();
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0)));
@@ -159,18 +158,17 @@ final class RestoreMetadataCommandHandlerTest {
     }
 
     @Test
-    void exchangesAndIncarnationsWaitForTheirMetadataVersion() {
-        world.useVersion(Feature.TOPIC_INCARNATIONS.version() - 1);
+    void incarnationsWaitForTheirMetadataVersion() {
+        world.useVersion(7);
         PartitionId deleted = deleteOrders();
 
-        assertThat(exchangeCommand(deleted).neededVersion()).isEqualTo(Feature.TOPIC_INCARNATIONS.version());
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0)));
         assertThat(world.image().topic("orders").orElseThrow().incarnation()).isZero();
     }
 
     /** Restores a topic that was deleted without a last upload, and then raises the metadata version. */
     private PartitionId restoreWithLoss(int laterVersion) {
-        world.useVersion(Feature.RESTORE_EPOCHS.version());
+        world.useVersion(6);
         PartitionId id = deleteOrders();
         world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
         world.submit(new MetadataCommand.RaiseMetadataVersion(laterVersion));

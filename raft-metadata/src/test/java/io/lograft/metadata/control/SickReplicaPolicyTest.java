@@ -14,6 +14,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** What verdicts do to partitions. Broker 1 leads the partition at first, and its minimum is 2. */
@@ -44,6 +46,20 @@ final class SickReplicaPolicyTest {
         assertThat(mayJoin(1)).isFalse();
         world.propose(world.proposal(id, 1, 2, 3));
         assertThat(world.partition(id).isr()).isEqualTo(ids(2, 3));
+    }
+
+    @Test
+    void aBatchOfTopicChangesIsDecidedWhileABrokerHasAVerdict() {
+        judge(1, Kind.SLOW_DISK, Stage.EXCLUDED);
+
+        world.submit(new MetadataCommand.ChangeTopics(List.of(retain("5000"), retain("6000"))));
+
+        assertThat(world.topic("orders").orElseThrow().configs()).containsEntry("retention.ms", "6000");
+    }
+
+    private static MetadataCommand retain(String ms) {
+        return new MetadataCommand.AlterTopic(
+                "orders", new TreeMap<>(Map.of("retention.ms", ms)), new TreeSet<>(), false);
     }
 
     @Test

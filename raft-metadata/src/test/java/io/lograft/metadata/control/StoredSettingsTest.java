@@ -2,9 +2,7 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
@@ -19,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What voters accept at the released metadata versions. If the table changed that, old logs would replay differently. */
 final class StoredSettingsTest {
-    private static final int RELEASED = Feature.ACCESS_CONTROL.version();
+    private static final int RELEASED = 4;
 
     @ParameterizedTest
     @CsvSource({
@@ -41,30 +39,30 @@ final class StoredSettingsTest {
     })
     void rangesStay(String key, BigInteger min, BigInteger max) {
         assertThat(List.of(min.subtract(BigInteger.ONE), min, max, max.add(BigInteger.ONE)))
-                .map(number -> refusal(key, number.toString(), RELEASED).isEmpty())
+                .map(number -> accepts(key, number.toString(), RELEASED))
                 .containsExactly(false, true, true, false);
     }
 
     @ParameterizedTest
     @CsvSource({"cleanup.policy, ''", "min.cleanable.dirty.ratio, 1.0E-4", "preallocate, true", "flush.ms, 5"})
     void newKeysAndValuesWaitForTheUpgrade(String key, String value) {
-        assertThat(refusal(key, value, RELEASED)).contains(key, "lograft metadata upgrade");
-        assertThat(refusal(key, value, Feature.EXTENDED_SETTINGS.version())).isEmpty();
+        assertThat(accepts(key, value, RELEASED)).isFalse();
+        assertThat(accepts(key, value, 5)).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"value.schema.validation, id", "schema.validation.mode, count", "confluent.key.schema.validation, true"
     })
     void schemaValidationWaitsForVersion6(String key, String value) {
-        assertThat(refusal(key, value, Feature.EXTENDED_SETTINGS.version())).contains(key, "needs metadata version 6");
-        assertThat(refusal(key, value, Feature.SCHEMAS.version())).isEmpty();
+        assertThat(accepts(key, value, 5)).isFalse();
+        assertThat(accepts(key, value, 6)).isTrue();
     }
 
     @Test
     void theSettingsOfKafka44WaitForVersion8() {
         for (String key : List.of("remote.copy.lag.ms", "remote.copy.lag.bytes", "max.decompressed.message.bytes")) {
-            assertThat(refusal(key, "1", 7)).contains(key, "needs metadata version 8");
-            assertThat(refusal(key, "1", 8)).isEmpty();
+            assertThat(accepts(key, "1", 7)).isFalse();
+            assertThat(accepts(key, "1", 8)).isTrue();
         }
         MetadataWorld world = MetadataWorld.withBrokers(1);
         for (int version : List.of(7, 8)) {
@@ -84,8 +82,13 @@ final class StoredSettingsTest {
     @Test
     void topicsKeepTheirKeys() {
         assertThat(SettingTable.ofTopics().keySet())
-                .filteredOn(key -> TopicNameAndConfigValidator.checkKeys(new TreeSet<>(List.of(key)), RELEASED)
-                        .isEmpty())
+                .filteredOn(key -> accepts(
+                        key,
+                        SettingTable.ofTopics()
+                                .get(key)
+                                .defaultText()
+                                .orElse(key.equals("flush.mode") ? "commit" : "5000"),
+                        RELEASED))
                 .hasSize(20)
                 .contains(
                         "cleanup.policy",
@@ -143,9 +146,12 @@ final class StoredSettingsTest {
                         .toList();
     }
 
-    private static String refusal(String key, String value, int version) {
-        return TopicNameAndConfigValidator.checkConfigs(new TreeMap<>(Map.of(key, value)), version)
-                .map(MetadataCommandReply::message)
-                .orElse("");
+    private static boolean accepts(String key, String value, int version) {
+        MetadataWorld world = MetadataWorld.withBrokers(1);
+        world.topic("orders", 1, 1, Map.of());
+        world.useVersion(version);
+        return world.submit(new MetadataCommand.AlterTopic(
+                        "orders", new TreeMap<>(Map.of(key, value)), new TreeSet<>(), true))
+                .isOk();
     }
 }

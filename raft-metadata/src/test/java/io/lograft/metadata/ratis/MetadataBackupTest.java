@@ -12,7 +12,6 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataBackupRestorer;
-import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -152,8 +151,8 @@ class MetadataBackupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 7, MetadataVersion.LATEST})
-    void aBackupOfAnyVersionIsRestoredWithAPauseOfDeletionsThatItsVersionCanEnd(int version) {
+    @ValueSource(ints = {1, 7, 9, MetadataVersion.LATEST})
+    void aBackupOfAnyVersionIsRestoredAtAServedOneWithAPauseOfDeletions(int version) {
         world.useVersion(version);
         ClusterImage restored = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
         MetadataCommand resume = new MetadataCommand.AlterSettings(
@@ -161,7 +160,9 @@ class MetadataBackupTest {
 
         assertThat(world.image().areDeletionsPaused()).isFalse();
         assertThat(restored.areDeletionsPaused()).isTrue();
-        assertThat(restored.metadataVersion()).isEqualTo(Math.max(version, resume.neededVersion()));
+        assertThat(restored.metadataVersion()).isEqualTo(Math.max(version, MetadataVersion.OLDEST_SERVED));
+        assertThat(restored.defaultFlushMode()).isEqualTo(world.image().defaultFlushMode());
+        assertThat(restored.healsByDefault()).isEqualTo(world.image().healsByDefault());
         assertThat(after(restored, resume).areDeletionsPaused()).isFalse();
     }
 
@@ -203,7 +204,6 @@ class MetadataBackupTest {
 
     private static ClusterImage after(ClusterImage image, MetadataCommand command) {
         long index = image.index() + 1;
-        return image.apply(
-                index, MetadataCommandDispatcher.decide(image, index, command).records());
+        return image.apply(index, LogEntryDecider.decide(image, index, command).records());
     }
 }
