@@ -9,6 +9,7 @@ import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
@@ -26,23 +27,24 @@ import java.util.function.Supplier;
 public final class DynamicConfigService {
     private final MetadataCommandSubmitter controller;
     private final SettingLimitChecker.OnExcess onExcess;
-    private final Function<MetadataCommand.AlterSettings, Optional<MetadataCommandReply>> refusalWithFile;
+    private final Function<MetadataCommand.AlterSettings, Optional<MetadataCommandReply>> refusalInState;
 
     /** Creates the service of a broker whose file has only defaults. */
     public DynamicConfigService(MetadataCommandSubmitter controller) {
         this.controller = controller;
         this.onExcess = SettingLimitChecker.OnExcess.REFUSE;
-        this.refusalWithFile = change -> Optional.empty();
+        this.refusalInState = change -> Optional.empty();
     }
 
     public DynamicConfigService(
             MetadataCommandSubmitter controller, EffectiveSettingResolver broker, Supplier<ClusterImage> image) {
         this.controller = controller;
         this.onExcess = SettingLimitChecker.OnExcess.of(broker);
-        this.refusalWithFile =
+        this.refusalInState =
                 change -> ConnectionLimitSettings.lockOutWithFile(image.get(), change, broker::startedWith)
                         .flatMap(DynamicConfigService::invalid)
-                        .or(() -> new TopicSettingConflictFinder(broker::startedWith).refusal(image.get(), change));
+                        .or(() -> new TopicSettingConflictFinder(broker::startedWith).refusal(image.get(), change))
+                        .or(() -> refusalOfResumedIds(image.get(), change));
     }
 
     /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
@@ -65,11 +67,28 @@ public final class DynamicConfigService {
                     change.removed().removeIf(DynamicSettings::isAnnounced);
                     var command =
                             new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly);
-                    return refusalWithFile
+                    return refusalInState
                             .apply(command)
                             .map(CompletableFuture::completedFuture)
                             .orElseGet(() -> controller.submit(command));
                 });
+    }
+
+    /** Only the registry may end a pause of its ids, because they must first jump as often as the setting says. */
+    private static Optional<MetadataCommandReply> refusalOfResumedIds(
+            ClusterImage image, MetadataCommand.AlterSettings change) {
+        Setting<Integer> paused = OperationsSettingTable.SCHEMA_IDS_PAUSED;
+        if (!image.areSchemaIdsPaused() || !change.owner().equals(SettingsOwner.ALL_BROKERS)) {
+            return Optional.empty();
+        }
+        String value = change.set().get(paused.key());
+        boolean isLowered = value != null
+                && paused.allows(value)
+                && paused.read(value) < image.dueSchemaIdJumps().orElseThrow();
+        return isLowered || change.remove().contains(paused.key())
+                ? invalid(paused.key() + " cannot be removed or lowered, because new schemas could get ids that records"
+                        + " name. To end the pause, run: lograft schema config --mode READWRITE")
+                : Optional.empty();
     }
 
     /** Some settings are described under Kafka's name too. If a tool changes one name and sends both, neither may win. */
