@@ -30,6 +30,7 @@ public record ChangeOverFinding(Kind kind, List<String> subjects, String problem
         RECORDS_LEFT_BEHIND(true),
         OFFSETS_NOT_COPIED(true),
         QUEUE_INCOMPLETE(true),
+        CHANGELOG_NOT_COPIED(true),
         SCHEMAS_NOT_COPIED(true),
         ACLS_MISSING(true),
         DENIALS_MISSING(true),

@@ -4,9 +4,12 @@ import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.setting.StreamsChangelogs;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +62,34 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                                 "move them, because what they commit there after the change-over is not copied"),
                         behind(here))
                 .flatMap(Function.identity());
+    }
+
+    /**
+     * Finds the changelogs that the mirror leaves out although it copies their application's offsets. That application
+     * would continue with empty stores, and no marked changelog would make it wait.
+     */
+    public Stream<ChangeOverFinding> ofChangelogs(SourceClusterMetadata view) {
+        List<String> selected = selected();
+        TopicFindings ofTopics = new TopicFindings(topics);
+        return ChangeOverFinding.aboutEach(
+                Kind.CHANGELOG_NOT_COPIED,
+                ofTopics.unselected(view)
+                        .map(SourceClusterMetadata.Topic::name)
+                        .filter(StreamsChangelogs::isChangelog)
+                        .filter(name ->
+                                applicationOf(name).filter(selected::contains).isPresent())
+                        .toList(),
+                "a Kafka Streams application would continue with empty state stores, because the mirror copies its"
+                        + " offsets, but not these changelogs",
+                name -> "reset the application before it starts here, or before the change-over run \""
+                        + ofTopics.include(name) + "\". If an --exclude matches the name, give that pattern instead");
+    }
+
+    /** Of several ids that begin a changelog's name, the longest is the most likely. */
+    private Optional<String> applicationOf(String changelog) {
+        return source.keySet().stream()
+                .filter(group -> StreamsChangelogs.mayBelongTo(changelog, group))
+                .max(Comparator.comparingInt(String::length));
     }
 
     /** Returns the selected groups and queues that read the topics. */

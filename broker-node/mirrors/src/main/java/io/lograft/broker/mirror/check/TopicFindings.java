@@ -88,8 +88,7 @@ public record TopicFindings(CheckedTopics topics) {
 
     private Stream<ChangeOverFinding> leftOut(SourceClusterMetadata source) {
         MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
-        Map<Boolean, List<String>> byOversight = source.topics().values().stream()
-                .filter(topic -> !topic.isInternal() && !filter.selectsTopic(topic) && !isCopiedByAnother(topic.name()))
+        Map<Boolean, List<String>> byOversight = unselected(source)
                 .collect(Collectors.partitioningBy(
                         filter::overlooksTopic,
                         Collectors.mapping(SourceClusterMetadata.Topic::name, Collectors.toList())));
@@ -111,7 +110,15 @@ public record TopicFindings(CheckedTopics topics) {
                                 : "if you need them, run: " + include("PATTERN")));
     }
 
-    private ShellCommand include(String name) {
+    /** Returns the source's topics that neither this mirror selects nor another one copies. */
+    Stream<SourceClusterMetadata.Topic> unselected(SourceClusterMetadata source) {
+        MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
+        return source.topics().values().stream()
+                .filter(topic ->
+                        !topic.isInternal() && !filter.selectsTopic(topic) && !isCopiedByAnother(topic.name()));
+    }
+
+    ShellCommand include(String name) {
         return topics.command("alter").option("--topic=", MirrorTopicSelector.patternFor(name));
     }
 

@@ -8,6 +8,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.AccessFindings;
@@ -59,8 +60,9 @@ record MirrorComparison(
             GroupFindings groups = new GroupFindings(
                     topics, MirrorOffsetSync.groups(mirror().with(Mirror.Selection.ALL), source, view()));
             readers.addAll(groups.selected());
-            return groups.all(
-                    new MirrorLocalOffsetReader(context, topics.links().keySet()).read(), refusedGroups);
+            MirrorLocalOffsets here =
+                    new MirrorLocalOffsetReader(context, topics.links().keySet()).read();
+            return Stream.concat(groups.all(here, refusedGroups), groups.ofChangelogs(view()));
         }));
         SourceClusterClient.Settings broker = brokerSettings();
         findings.addAll(

@@ -306,6 +306,23 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                         tuple(Kind.GROUPS_AT_SOURCE, List.of("billing")));
     }
 
+    /** The application would continue at its copied offsets with empty stores, and nothing would make it wait. */
+    @Test
+    void aChangelogThatStaysBehindIsSeriousIfItsApplicationsOffsetsAreCopied() {
+        change(new MirrorChange.Select("old", List.of(), List.of(".*-totals-changelog")));
+        var offsets = Map.of(ORDERS, new SourceClusterClient.Position(3, ""));
+        groups.put("count", new GroupState(false, offsets, GroupState.Kind.CONSUMERS));
+        groups.put("count-v2", new GroupState(false, Map.of(), GroupState.Kind.CONSUMERS));
+        List.of("count-totals-changelog", "count-v2-totals-changelog", "other-totals-changelog", "count-sums-changelog")
+                .forEach(this::offer);
+        assertThat(inTask(readTopics()::apply)).isEmpty();
+
+        assertThat(findings())
+                .filteredOn(finding -> finding.kind().isSerious())
+                .extracting(finding -> finding.kind().word(), ChangeOverFinding::subjects)
+                .containsExactly(tuple("changelog-not-copied", List.of("count-totals-changelog")));
+    }
+
     @Test
     void producersAreNamedWhileTheyWriteAndAfterThePromotion() {
         var producers = List.of(new SourceClusterClient.Producer(ORDERS, 7, Optional.of("till"), 1_000_000, false));
