@@ -72,12 +72,24 @@ public enum Problem {
     /** The metadata is older than the logs of some brokers, as after the restore of an old backup. */
     METADATA_OUTDATED,
     /** The settings that apply to a topic contradict each other, which a changed file of a broker can cause. */
-    SETTINGS_CONFLICT;
+    SETTINGS_CONFLICT,
+    /** A Kafka Streams application cannot start until an operator resets or releases it, as after a failover. */
+    STREAMS_WAITING,
+    /** The schema registry refuses new schemas until an operator allows them, because records may name ids that it lacks. */
+    SCHEMA_IDS_PAUSED;
 
     /** Returns true if a cluster is still healthy with a finding of this kind. */
     public boolean isNote() {
         return switch (this) {
-            case MIRROR_BEHIND, SCRUB_BEHIND, MOVING, UNCLEAN_LEADER, SINGLE_VOTER, SECURITY, FILES_DIFFER -> true;
+            case MIRROR_BEHIND,
+                    SCRUB_BEHIND,
+                    MOVING,
+                    UNCLEAN_LEADER,
+                    SINGLE_VOTER,
+                    SECURITY,
+                    FILES_DIFFER,
+                    STREAMS_WAITING,
+                    SCHEMA_IDS_PAUSED -> true;
             default -> false;
         };
     }

@@ -12,6 +12,7 @@ import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.HealthObservations;
 import io.lograft.broker.monitoring.LimitRefusalObserver;
 import io.lograft.broker.monitoring.MirrorHealthObserver;
+import io.lograft.broker.monitoring.OperatorWaitObserver;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.metadata.control.DurabilityDefaults;
@@ -41,6 +42,7 @@ record HealthObserverWiring(
         observer.add(this::observeLogTasks);
         observer.add(
                 new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs, mirrors::uncopiedTopics));
+        observer.add(new OperatorWaitObserver(member.session()::image));
         observer.add(this::observeSecurity);
         observer.add(this::observeFile);
         return observer;

@@ -59,6 +59,7 @@ public final class ClusterFindings {
                             all.addAll(PartitionFindings.of(topic, partition, health.cluster(), snapshot.fencing())));
         }
         all.addAll(ObservationFindings.of(health.observations(), snapshot.now()));
+        all.addAll(OperatorWaitFindings.of(health.observations()));
         all.addAll(RemoteStorageFindings.ofCluster(health.storage(), snapshot.now()));
         snapshot.uploads().map(RemoteStorageFindings::ofPartitions).ifPresent(all::addAll);
         snapshot.balance().map(BalanceFindings::of).ifPresent(all::addAll);

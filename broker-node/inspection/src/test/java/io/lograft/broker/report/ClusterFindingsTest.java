@@ -124,6 +124,23 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void whatWaitsForAnOperatorIsOneNoteHoweverManyBrokersReportIt() {
+        for (int broker = 1; broker <= 2; broker++) {
+            observe(Problem.STREAMS_WAITING, null, "sum-totals-changelog", 0, "");
+            observe(Problem.STREAMS_WAITING, null, "count-totals-changelog", 0, "");
+            observe(Problem.SCHEMA_IDS_PAUSED, null, "", 0, "");
+        }
+
+        assertThat(findings().problems()).isEmpty();
+        assertThat(findings().notes())
+                .extracting(ClusterFinding::sentence)
+                .satisfiesExactly(
+                        streams -> assertThat(streams)
+                                .contains("(count-totals-changelog, sum-totals-changelog)", "lograft group release"),
+                        ids -> assertThat(ids).contains("lograft schema config --mode READWRITE"));
+    }
+
+    @Test
     void aSlowScrubAndAMirrorThatCatchesUpAreOnlyNotes() {
         observe(Problem.SCRUB_BEHIND, null, "the scrub of /data", 7_200, "");
         observe(Problem.MIRROR_BEHIND, ORDERS, "mirror east", 600, "");

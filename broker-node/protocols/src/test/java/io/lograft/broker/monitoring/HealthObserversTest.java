@@ -6,13 +6,20 @@ import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.BrokerId;
 import io.lograft.model.Problem;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The sources of a broker's observations, with a pass every five seconds. */
@@ -79,6 +86,28 @@ class HealthObserversTest {
         assertThat(pass(mirror(MirrorPartitionReport.MIRRORING))).containsExactly("MIRROR_BEHIND mirror east 900");
         assertThat(pass(mirror(MirrorPartitionReport.WAITING))).containsExactly("MIRROR_STALLED mirror east 0");
         assertThat(pass(mirror(MirrorPartitionReport.STOPPED))).isEmpty();
+    }
+
+    @Test
+    void pausedSchemaIdsAndMarkedChangelogsWaitForAnOperator() {
+        FuzzedMetadata metadata = new FuzzedMetadata();
+        OperatorWaitObserver waits = new OperatorWaitObserver(metadata::image);
+        String changelog = "count-totals-changelog";
+        metadata.topic(new TopicId(9, 9), changelog, 1);
+        assertThat(pass(waits)).isEmpty();
+
+        metadata.submit(new MetadataCommand.AlterTopic(
+                        changelog, StreamsChangelogs.marked(changelog, Map.of()), new TreeSet<>(), false))
+                .join();
+        metadata.submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.ALL_BROKERS,
+                        new TreeMap<>(Map.of("schema.ids.paused", "1")),
+                        new TreeSet<>(),
+                        false))
+                .join();
+
+        assertThat(pass(waits))
+                .containsExactly("STREAMS_WAITING count-totals-changelog 0", "SCHEMA_IDS_PAUSED schema ids 0");
     }
 
     @Test

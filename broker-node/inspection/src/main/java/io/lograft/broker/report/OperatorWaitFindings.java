@@ -1,0 +1,39 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.ClusterHealth.Observation;
+import io.lograft.metadata.setting.StreamsChangelogs;
+import io.lograft.model.Problem;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Names what waits for an operator after a failover or a restore. These are notes, because a wait may rightly last for
+ * weeks, as during a migration, and an unhealthy cluster holds up rolling restarts. Pure.
+ */
+final class OperatorWaitFindings {
+    private OperatorWaitFindings() {}
+
+    static List<ClusterFinding> of(List<Observation> observations) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        List<String> changelogs = observations.stream()
+                .filter(one -> one.kind() == Problem.STREAMS_WAITING)
+                .map(Observation::subject)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!changelogs.isEmpty()) {
+            findings.add(ClusterFinding.ofCluster(
+                            Problem.STREAMS_WAITING,
+                            "a Kafka Streams application " + StreamsChangelogs.reason(changelogs))
+                    .withAdvice(StreamsChangelogs.cure("APPLICATION-ID")));
+        }
+        if (observations.stream().anyMatch(one -> one.kind() == Problem.SCHEMA_IDS_PAUSED)) {
+            findings.add(ClusterFinding.ofCluster(
+                            Problem.SCHEMA_IDS_PAUSED,
+                            "the registry refuses new schemas, because mirrored or restored records may name ids that it lacks")
+                    .withAdvice("bring those schemas with \"lograft schema import\" if there are any, and then run"
+                            + " \"lograft schema config --mode READWRITE\""));
+        }
+        return findings;
+    }
+}
