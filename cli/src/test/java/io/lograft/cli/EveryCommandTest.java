@@ -175,7 +175,7 @@ class EveryCommandTest {
                 new Row(Cluster.GROUPS, "group list", "客户"),
                 new Row(Cluster.GROUPS, "group describe 客户", "group 客户: Empty"),
                 new Row(Cluster.GROUPS, "group reset-offsets 客户 --to-earliest --execute", "größe"),
-                new Row(Cluster.GROUPS, "group release 客户", "group 客户 does not wait\n"),
+                new Row(Cluster.GROUPS, "group release 客户", "group 客户 does not wait for a topic that you may see\n"),
                 new Row(Cluster.GROUPS, "group delete 客户", "客户"),
                 new Row(Cluster.QUEUES, "queue create 邮件 --topic größe --no-dead-letter", "created queue 邮件 on größe"),
                 new Row(
@@ -254,6 +254,11 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "table run --topic größe --to DIR/lake", "lacks the worker for tables", 1),
                 new Row(Cluster.TOPICS, "table run --topic größe --to gs://lake", "--to must be a directory", 2),
                 new Row(Cluster.GROUPS, "table status", "no tables"),
+                new Row(
+                        Cluster.GROUPS,
+                        "table status --group 客户 --topic größe,typo",
+                        "UNKNOWN_TABLE: found no table of typo;",
+                        1),
                 new Row(Cluster.GROUPS, "table status --group 客户", "größe: no worker runs"),
                 new Row(Cluster.TOPICS, "storage status größe", "0           60          80      100          8000"),
                 new Row(Cluster.TOPICS, "storage check", "file:///plätze        12"),

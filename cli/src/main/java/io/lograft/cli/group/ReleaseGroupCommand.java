@@ -62,7 +62,9 @@ final class ReleaseGroupCommand extends ConnectedCommand {
         List<String> groups =
                 admin.groups().list().stream().map(GroupListing::groupId).toList();
         if (marked.isEmpty() && !groups.contains(group)) {
-            throw new CliFailure("UNKNOWN_GROUP", "no Kafka Streams application with the id " + group + " waits");
+            throw new CliFailure(
+                    "UNKNOWN_GROUP",
+                    "no Kafka Streams application with the id " + group + " waits for a topic that you may see");
         }
         List<String> ambiguous = marked.stream()
                 .filter(topic -> StreamsChangelogs.isAmbiguous(topic, group, groups))
@@ -88,7 +90,7 @@ final class ReleaseGroupCommand extends ConnectedCommand {
                     + String.join(", ", left) + ". Reset or release the applications that these belong to";
         }
         return released.isEmpty()
-                ? "group " + group + " does not wait"
+                ? "group " + group + " does not wait for a topic that you may see"
                 : "released group " + group + ", which continues with " + String.join(", ", released);
     }
 

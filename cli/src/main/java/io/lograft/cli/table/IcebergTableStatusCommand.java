@@ -75,7 +75,21 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                 .flatMap(id -> rowsOf(cluster, cluster.admin().groups().describe(id)).stream())
                 .filter(row -> topics.isEmpty() || topics.contains(row.topic()))
                 .toList();
+        requireNamedTopics(rows);
         return CliCommandResult.of(rows, out -> print(rows, out)).then(() -> failIfAnyDiffers(rows));
+    }
+
+    /** A script takes the exit status 0 to mean that the tables of its topics do not differ. */
+    private void requireNamedTopics(List<Row> rows) {
+        String missing = topics.stream()
+                .filter(topic -> rows.stream().noneMatch(row -> row.topic().equals(topic)))
+                .collect(Collectors.joining(", "));
+        if (!missing.isEmpty()) {
+            throw new CliFailure(
+                    "UNKNOWN_TABLE",
+                    "found no table of " + missing + "; check the name, the workers' --group, and that you may describe"
+                            + " both the topic and that group");
+        }
     }
 
     private static void failIfAnyDiffers(List<Row> rows) {
