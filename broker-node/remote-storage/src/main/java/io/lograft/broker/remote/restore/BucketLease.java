@@ -179,7 +179,9 @@ public final class BucketLease {
     private void requireNoTwinAmong(List<BucketLeaseKey> leases) {
         refuseFor(
                 leases.stream().filter(this::isOfRunningTwin),
-                "another cluster with this id uses remote storage; stop the copy, or give it another remote.storage.url");
+                "another cluster with this id has used remote storage lately. After a restore of files, this ends by itself"
+                        + " ten minutes after the original has stopped. If both clusters run, stop the copy, or give it"
+                        + " another remote.storage.url");
         aloneUntilMs = clock().nowMs() + intervalMs;
     }
 
