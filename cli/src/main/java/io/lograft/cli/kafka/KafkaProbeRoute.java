@@ -43,7 +43,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Writes and reads the records of {@code cluster health --probe} at one listener for Kafka's clients, with the network
- * code of Kafka's own client. All failures are {@link LograftException}s. Not thread-safe.
+ * code of Kafka's own client. Like that client, it follows the partition's leader to another broker. It serves one
+ * partition. All failures are {@link LograftException}s. Not thread-safe.
  */
 public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -57,30 +58,53 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
     private static final short ACKS_ALL = -1;
     private static final int FETCH_BYTES = 1 << 10;
 
-    private final KafkaToolConnection connection;
-    private final String topic;
+    /** A connection to one broker. */
+    interface Connection {
+        AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException;
 
-    private KafkaProbeRoute(KafkaToolConnection connection, String topic) {
-        this.connection = connection;
+        void close();
+    }
+
+    /** Makes the connection to an address. */
+    interface Dialer {
+        Connection dial(String address);
+    }
+
+    private final Dialer dialer;
+    private final String clusterId;
+    private final String topic;
+    private int brokerId;
+    private Connection connection;
+
+    KafkaProbeRoute(Dialer dialer, String clusterId, String topic, int brokerId, String address) {
+        this.dialer = dialer;
+        this.clusterId = clusterId;
         this.topic = topic;
+        this.brokerId = brokerId;
+        this.connection = open(brokerId, address);
     }
 
     /** Connects and signs in, and checks that this is the listener that advertises the address for the broker. */
     public static KafkaProbeRoute connect(ClusterProbe probe, int brokerId, String address, Optional<Path> security) {
-        String host = Utils.getHost(address);
-        int port = Utils.getPort(address);
-        KafkaProbeRoute route;
+        return new KafkaProbeRoute(to -> dial(to, security), probe.clusterId(), probe.topic(), brokerId, address);
+    }
+
+    private static Connection dial(String address, Optional<Path> security) {
         try {
-            route = new KafkaProbeRoute(
-                    new KafkaToolConnection(host, port, new HashMap<>(settings(address, security))), probe.topic());
+            return new KafkaToolConnection(
+                    Utils.getHost(address), Utils.getPort(address), new HashMap<>(settings(address, security)));
         } catch (KafkaException unusable) {
             throw new LograftException(ErrorCode.INVALID_CONFIG, withCause(unusable), unusable);
         }
+    }
+
+    private Connection open(int broker, String address) {
+        Connection opened = dialer.dial(address);
         try {
-            route.checkListener(probe.clusterId(), brokerId, address);
-            return route;
+            checkListener(opened, broker, address);
+            return opened;
         } catch (LograftException failed) {
-            route.close();
+            opened.close();
             throw failed;
         }
     }
@@ -118,18 +142,18 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
         return settings;
     }
 
-    private void checkListener(String clusterId, int brokerId, String address) {
-        MetadataResponse told = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), false));
+    private void checkListener(Connection opened, int broker, String address) {
+        MetadataResponse told = (MetadataResponse) send(opened, new MetadataRequest.Builder(List.of(), false));
         if (!clusterId.equals(told.clusterId())) {
             throw new LograftException(ErrorCode.CLUSTER_ID_MISMATCH, "the address leads to another cluster");
         }
-        Node own = told.brokersById().get(brokerId);
+        Node own = told.brokersById().get(broker);
         if (own == null || !AddressText.of(own.host(), own.port()).equals(address)) {
             throw new LograftException(
                     ErrorCode.UNKNOWN_BROKER,
                     "the address leads to a listener that tells its clients "
                             + (own == null ? "no address" : AddressText.of(own.host(), own.port())) + " for broker "
-                            + brokerId);
+                            + broker);
         }
     }
 
@@ -143,30 +167,34 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
                                 .setIndex(partition)
                                 .setRecords(MemoryRecords.withRecords(
                                         Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value))))));
-        ProduceResponse response = (ProduceResponse) send(new ProduceRequest.Builder(VERSION, VERSION, request));
+        ProduceResponse response =
+                (ProduceResponse) send(connection, new ProduceRequest.Builder(VERSION, VERSION, request));
         ProduceResponseData.PartitionProduceResponse result = response.data()
                 .responses()
                 .iterator()
                 .next()
                 .partitionResponses()
                 .getFirst();
-        check(result.errorCode(), result.errorMessage());
+        check(partition, result.errorCode(), result.errorMessage());
         return result.baseOffset();
     }
 
     @Override
     public byte[] read(int partition, long offset) {
-        FetchResponse response = (FetchResponse) send(FetchRequest.Builder.forConsumer(
-                VERSION,
-                BROKER_TIMEOUT_MS,
-                1,
-                Map.of(
-                        new TopicPartition(topic, partition),
-                        new FetchRequest.PartitionData(Uuid.ZERO_UUID, offset, -1, FETCH_BYTES, Optional.empty()))));
-        check(response.data().errorCode(), null);
+        FetchResponse response = (FetchResponse) send(
+                connection,
+                FetchRequest.Builder.forConsumer(
+                        VERSION,
+                        BROKER_TIMEOUT_MS,
+                        1,
+                        Map.of(
+                                new TopicPartition(topic, partition),
+                                new FetchRequest.PartitionData(
+                                        Uuid.ZERO_UUID, offset, -1, FETCH_BYTES, Optional.empty()))));
+        check(partition, response.data().errorCode(), null);
         FetchResponseData.PartitionData fetched =
                 response.data().responses().getFirst().partitions().getFirst();
-        check(fetched.errorCode(), null);
+        check(partition, fetched.errorCode(), null);
         for (Record record : FetchResponse.recordsOrFail(fetched).records()) {
             if (record.offset() == offset) {
                 return Utils.toNullableArray(record.value());
@@ -175,9 +203,9 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
         throw ClusterProbe.missingRecord(offset);
     }
 
-    private AbstractResponse send(AbstractRequest.Builder<?> request) {
+    private static AbstractResponse send(Connection to, AbstractRequest.Builder<?> request) {
         try {
-            return connection.send(request);
+            return to.send(request);
         } catch (AuthenticationException refused) {
             throw new LograftException(ErrorCode.UNAUTHENTICATED, withCause(refused), refused);
         } catch (IOException | KafkaException failed) {
@@ -185,14 +213,37 @@ public final class KafkaProbeRoute implements ClusterProbe.Route, AutoCloseable 
         }
     }
 
-    private static void check(short code, String message) {
+    private void check(int partition, short code, String message) {
         Errors error = Errors.forCode(code);
+        if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+            followLeader(partition);
+        }
         if (error != Errors.NONE) {
             ErrorCode lasting =
                     error == Errors.MESSAGE_TOO_LARGE ? ErrorCode.RECORD_TOO_LARGE : ErrorCode.INVALID_REQUEST;
             throw new LograftException(
                     error.exception() instanceof RetriableException ? ErrorCode.UNAVAILABLE : lasting,
                     "Kafka's error " + error.name() + ": " + (message == null ? error.message() : message));
+        }
+    }
+
+    /** Moves the connection to the leader that the broker names, so that the caller's next attempt goes there. */
+    private void followLeader(int partition) {
+        MetadataResponse told = (MetadataResponse) send(connection, new MetadataRequest.Builder(List.of(topic), false));
+        Optional<Node> leader = told.topicMetadata().stream()
+                .flatMap(described -> described.partitionMetadata().stream())
+                .filter(described -> described.partition() == partition)
+                .flatMap(described -> described.leaderId.stream())
+                .filter(id -> id != brokerId)
+                .findFirst()
+                .map(told.brokersById()::get);
+        if (leader.isPresent()) {
+            Connection next = open(
+                    leader.get().id(),
+                    AddressText.of(leader.get().host(), leader.get().port()));
+            connection.close();
+            connection = next;
+            brokerId = leader.get().id();
         }
     }
 

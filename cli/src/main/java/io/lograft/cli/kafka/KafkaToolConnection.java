@@ -26,7 +26,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * A Kafka-protocol connection from a CLI tool to one broker, for raw ApiVersions and Metadata requests, which Kafka's
  * admin client does not offer. Unlike that client, it fails at once if the broker is down. Not thread-safe.
  */
-final class KafkaToolConnection implements AutoCloseable {
+final class KafkaToolConnection implements KafkaProbeRoute.Connection, AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;
 
     private final Node node;
@@ -74,7 +74,8 @@ final class KafkaToolConnection implements AutoCloseable {
     }
 
     /** Sends a request, and waits for its response. */
-    AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {
+    @Override
+    public AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {
         connect();
         return NetworkClientUtils.sendAndReceive(
                         client,

@@ -45,7 +45,7 @@ final class ProbeRunner {
 
     private ProbeRunner() {}
 
-    /** Throws {@link LograftException} if this user or this version cannot probe, which says nothing about health. */
+    /** Throws {@link LograftException} if this user may not probe, which says nothing about health. */
     static ProbeReport run(Admin admin, ProbeRouteFinder.Settings settings) throws InterruptedException, IOException {
         ProbeReport report = new ProbeReport(List.of(), List.of(), List.of(), Optional.empty(), List.of());
         try (ClusterProbe probe = admin.openProbe();
