@@ -44,10 +44,7 @@ record EarliestResetRenewal(Admin admin) {
 
     /** Returns the period that begins now, and does not end before the one that is set. */
     static EarliestResetPeriod renewed(Optional<String> setting, long wallMs) {
-        EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs);
-        return setting.map(GroupSettingTable.EARLIEST_RESET::read)
-                .map(begun::and)
-                .orElse(begun);
+        return EarliestResetPeriod.from(wallMs).including(setting.map(GroupSettingTable.EARLIEST_RESET::read));
     }
 
     private Optional<String> setting(ClusterDescription cluster, String key) {

@@ -70,7 +70,7 @@ public final class DynamicSettings {
         SortedMap<String, String> settings = new TreeMap<>(image.settings(SettingsOwner.ALL_BROKERS));
         settings.put(
                 GroupSettingTable.EARLIEST_RESET.key(),
-                image.earliestReset(wallMs).map(begun::and).orElse(begun).toString());
+                begun.including(image.earliestReset(wallMs)).toString());
         return List.of(new MetadataRecord.SettingsRecord(SettingsOwner.ALL_BROKERS, settings));
     }
 

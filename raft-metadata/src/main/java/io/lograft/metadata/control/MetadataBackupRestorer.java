@@ -88,10 +88,11 @@ public final class MetadataBackupRestorer {
     private static MetadataRecord settingsAfterRestore(ClusterImage old, long wallMs) {
         SortedMap<String, String> settings = new TreeMap<>(old.settings(SettingsOwner.ALL_BROKERS));
         settings.put(RetentionSettingTable.DELETIONS_PAUSED.key(), "true");
-        EarliestResetPeriod begun = EarliestResetPeriod.from(wallMs);
         settings.put(
                 GroupSettingTable.EARLIEST_RESET.key(),
-                old.earliestReset(wallMs).map(begun::and).orElse(begun).toString());
+                EarliestResetPeriod.from(wallMs)
+                        .including(old.earliestReset(wallMs))
+                        .toString());
         // The registry's log may be missing from the backup, or survive only on a replica that was behind.
         settings.put(
                 OperationsSettingTable.SCHEMA_IDS_PAUSED.key(),

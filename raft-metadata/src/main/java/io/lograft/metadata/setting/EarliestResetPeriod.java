@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -64,8 +65,9 @@ public record EarliestResetPeriod(Instant until, SortedSet<String> topics) {
         return topics.isEmpty() || topics.contains(topic);
     }
 
-    /** Returns the shortest period that includes both. */
-    public EarliestResetPeriod and(EarliestResetPeriod other) {
+    /** Returns the shortest period that includes this one, and the one that is set already, if any. */
+    public EarliestResetPeriod including(Optional<EarliestResetPeriod> present) {
+        EarliestResetPeriod other = present.orElse(this);
         SortedSet<String> both = new TreeSet<>();
         if (!topics.isEmpty() && !other.topics.isEmpty()) {
             both.addAll(topics);
