@@ -110,7 +110,7 @@ public final class RestoreFilesCommand implements Callable<Integer> {
                             + " new one. To end that once all applications have committed, run: "
                             + ShellCommand.lograft("broker config")
                                     .option("--remove", GroupSettingTable.EARLIEST_RESET.key()));
-            out.println("note: a Kafka Streams application with state stores then waits for you; "
+            out.println("note: a Kafka Streams application with state stores then waits for you. To let it continue, "
                     + StreamsChangelogs.cure("APPLICATION-ID"));
             if (raisesVersion) {
                 out.println("note: that start waits for all voters, and raises the metadata version to "
