@@ -18,8 +18,8 @@ public final class BalancePlanner {
 
     private BalancePlanner() {}
 
-    /** The moves that an operator's request needs, and the partitions that cannot be moved. */
-    public record Plan(List<PlannedMove> moves, Map<MoveBlockedReason, List<TopicPartition>> blocked) {
+    /** The partitions that an operator's request cannot move. */
+    public record Plan(Map<MoveBlockedReason, List<TopicPartition>> blocked) {
         /** The partitions that stay for this cause, by name. */
         public List<TopicPartition> staying(MoveBlockedReason.Cause cause) {
             return blocked.entrySet().stream()
@@ -31,12 +31,12 @@ public final class BalancePlanner {
         }
     }
 
-    /** Plans all moves that empty the retiring brokers of this image. */
+    /** Finds what keeps the retiring brokers of this image from being emptied. */
     public static Plan decommission(ClusterImage image) {
         PlannedClusterLayout layout = round(
                 new PlannerInput(image, OF_A_COMMAND, new BalancerObservations(0), 0),
                 PlannedClusterLayout.MoveLimit.ALL_AT_ONCE);
-        return new Plan(layout.moves(), layout.blocked());
+        return new Plan(layout.blocked());
     }
 
     /** All moves that spread replicas over the racks, and even out bytes, traffic, replicas and then leaders. */

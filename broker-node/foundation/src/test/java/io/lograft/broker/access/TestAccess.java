@@ -74,11 +74,6 @@ public final class TestAccess implements Clock {
                 .records());
     }
 
-    /** Only for a test of an older metadata version, or of an upgrade. */
-    public void useVersion(int version) {
-        apply(List.of(Founding.record("cluster", version)));
-    }
-
     /** The broker has no metadata from now on, as at its start. */
     public void forgetMetadata() {
         image = ClusterImage.empty();

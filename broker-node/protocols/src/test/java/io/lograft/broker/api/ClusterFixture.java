@@ -40,11 +40,6 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
         }
     }
 
-    /** Makes it a cluster that was founded at this metadata version. Only for a test of that version, or of an upgrade. */
-    public void useVersion(int version) {
-        image = image.apply(image.index() + 1, List.of(Founding.record(image.clusterId(), version)));
-    }
-
     /** Applies records as they are, for a state that no command makes. */
     public void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
