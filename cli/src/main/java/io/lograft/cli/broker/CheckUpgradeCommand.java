@@ -15,10 +15,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker check-upgrade}: asks the {@link OldClusterGuard} before the Debian package stops a running broker. */
+/** {@code broker check-upgrade}: checks the configuration, and asks the {@link OldClusterGuard}, while the old broker still runs. */
 @Command(
         name = "check-upgrade",
-        hidden = true,
         description = "Exit with status 1 if this version would refuse to replace the broker of this configuration.",
         footer = {"", "Example:", "  lograft broker check-upgrade -c broker.properties"})
 public final class CheckUpgradeCommand implements Callable<Integer> {

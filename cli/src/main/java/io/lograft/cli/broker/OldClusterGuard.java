@@ -5,6 +5,8 @@ import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.member.KnownVotersFile;
+import io.lograft.broker.host.MetadataCopyFile;
+import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.client.ClusterDescription;
@@ -14,25 +16,29 @@ import io.lograft.client.LograftOptions;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.ratis.QuorumRestore;
-import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.AddressText;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * Refuses the start of a broker whose cluster is below {@link MetadataVersion#OLDEST_SERVED}, if older brokers still run
  * it, or if the raise to that version would do harm. It changes no file, so the former version can be started again.
  *
- * <p>A voter that does not answer counts as stopped. If it runs after all, the broker's session refuses its metadata,
- * which is still before the logs are opened.
+ * <p>A broker that does not answer counts as stopped. If most voters are old after all, nothing is raised,
+ * and the broker's session refuses their metadata, which is still before the logs are opened.
  */
 final class OldClusterGuard {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -50,45 +56,81 @@ final class OldClusterGuard {
 
     /** Throws {@link CliFailure} if the broker must not start. */
     void check() throws IOException {
-        if (!directories.mayBelongToOldCluster()) {
+        if (directories.haveSeenServedVersion()) {
             return;
         }
-        OptionalInt running =
-                otherVoters().flatMapToInt(voter -> versionAt(voter).stream()).max();
-        if (running.isEmpty()) {
+        Optional<ClusterImage> stored = storedMetadata();
+        boolean isOld = stored.map(image -> image.metadataVersion() < MetadataVersion.OLDEST_SERVED)
+                .orElseGet(directories::mayBelongToOldCluster);
+        if (isOld) {
+            checkStopped(stored);
+        }
+        if (stored.isPresent() && stored.get().metadataVersion() == COMMON_NAMES_VERSION) {
             checkUserNames();
-        } else if (running.getAsInt() < MetadataVersion.OLDEST_SERVED) {
+        }
+    }
+
+    /** Returns the voter's metadata, or else a log directory's copy. A broker of 0.6.0 or earlier may have neither. */
+    private Optional<ClusterImage> storedMetadata() throws IOException {
+        Optional<MetadataBackup> found = QuorumRestore.salvage(BrokerDirectoryLayout.quorum(config));
+        for (Path directory : config.storage().directories()) {
+            if (found.isEmpty() && BrokerDirectoryLayout.isLogDirectory(directory)) {
+                found = MetadataCopyFile.read(new NioFileStore(directory));
+            }
+        }
+        return found.map(MetadataBackup::image);
+    }
+
+    /** A broker of this version never serves at an old metadata version, so one that does is an older build. */
+    private void checkStopped(Optional<ClusterImage> stored) {
+        OptionalInt running = otherBrokers(stored)
+                .flatMap(address -> describe(address).stream())
+                .filter(cluster ->
+                        stored.stream().allMatch(own -> own.clusterId().equals(cluster.clusterId())))
+                .mapToInt(ClusterDescription::metadataVersion)
+                .max();
+        if (running.orElse(MetadataVersion.OLDEST_SERVED) < MetadataVersion.OLDEST_SERVED) {
             throw new CliFailure(
                     ErrorCode.UNSUPPORTED_VERSION.name(),
                     "nothing was changed: " + MetadataVersion.describeTooOld(running.getAsInt()));
         }
     }
 
-    private Stream<VoterAddress> otherVoters() {
-        return new KnownVotersFile(
+    private Stream<InetSocketAddress> otherBrokers(Optional<ClusterImage> stored) {
+        Map<BrokerId, InetSocketAddress> addresses = new TreeMap<>();
+        stored.ifPresent(image -> image.brokers()
+                .forEach((id, broker) -> addresses.put(
+                        id,
+                        InetSocketAddress.createUnresolved(
+                                broker.address().host(), broker.address().port()))));
+        new KnownVotersFile(
                         BrokerDirectoryLayout.quorum(config).dir(),
                         config.metadata().voters())
-                .all().stream().filter(voter -> !voter.broker().equals(config.brokerId()));
+                .all()
+                .forEach(voter -> addresses.put(
+                        voter.broker(), InetSocketAddress.createUnresolved(voter.host(), voter.grpcPort())));
+        addresses.remove(config.brokerId());
+        return addresses.values().stream();
     }
 
-    /** Returns the metadata version at which this voter serves, or empty if it does not. */
-    private OptionalInt versionAt(VoterAddress voter) {
-        if (!ReadyProbe.isTaken(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort()))) {
-            return OptionalInt.empty();
+    /** Returns empty if no broker serves at this address. */
+    private Optional<ClusterDescription> describe(InetSocketAddress address) {
+        if (!ReadyProbe.isTaken(new InetSocketAddress(AddressText.bare(address.getHostString()), address.getPort()))) {
+            return Optional.empty();
         }
-        LograftOptions options = new LograftOptions(AddressText.of(voter.host(), voter.grpcPort()), TIMEOUT, TIMEOUT);
+        LograftOptions options =
+                new LograftOptions(AddressText.of(address.getHostString(), address.getPort()), TIMEOUT, TIMEOUT);
         try (Lograft cluster = Lograft.connectInside(options, config.security().credentialsOf(config.brokerId()))) {
-            ClusterDescription described = cluster.admin().describeCluster();
-            return described.clusterId().isEmpty() ? OptionalInt.empty() : OptionalInt.of(described.metadataVersion());
+            return Optional.of(cluster.admin().describeCluster())
+                    .filter(described -> !described.clusterId().isEmpty());
         } catch (LograftException notServing) {
-            return OptionalInt.empty();
+            return Optional.empty();
         }
     }
 
-    /** The voters know the version, and the raise needs a majority of them. */
     private void checkUserNames() throws IOException {
         Optional<X509Certificate> authority = customAuthorityWithoutRules();
-        if (authority.isPresent() && storedVersion().equals(OptionalInt.of(COMMON_NAMES_VERSION))) {
+        if (authority.isPresent()) {
             throw new CliFailure(
                     ErrorCode.UNSAFE_CHANGE.name(),
                     "nothing was changed: Lograft 0.2.0 named the users with a certificate of "
@@ -108,15 +150,6 @@ final class OldClusterGuard {
         return new TlsFiles(directory.get(), BrokerCertificates.requirementsFor(config.brokerId()))
                 .content().authorities().certificates().stream()
                         .filter(authority -> !Certificates.isLograftAuthority(authority))
-                        .findFirst();
-    }
-
-    private OptionalInt storedVersion() throws IOException {
-        OptionalInt copied = directories.storedMetadataVersion();
-        return copied.isPresent()
-                ? copied
-                : QuorumRestore.salvage(BrokerDirectoryLayout.quorum(config)).stream()
-                        .mapToInt(own -> own.image().metadataVersion())
                         .findFirst();
     }
 }

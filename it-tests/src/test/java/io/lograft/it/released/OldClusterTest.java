@@ -96,7 +96,28 @@ class OldClusterTest {
         operator.sees("cluster describe", "metadata version " + MetadataVersion.OLDEST_SERVED);
         checkRecords();
         operator.runs("metadata remove-voter 3");
-        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
+        operator.sees("metadata upgrade", "the metadata version is " + MetadataVersion.LATEST);
+    }
+
+    /** The voter that lags cannot be elected, so the new one is. */
+    @Test
+    void aSingleNewVoterDoesNotRaiseTheVersionOfOlderOnes() throws Exception {
+        Release old = Release.of("0.8.0");
+        new StoredVoters(old).unpack(directory);
+        brokers.startSome(List.of(), directory, StoredVoters.settings());
+        brokers.use(2, old);
+        brokers.use(StoredVoters.LAGGING, old);
+        launchUntil(1, "gRPC listens");
+        brokers.launch(List.of(StoredVoters.LAGGING));
+
+        assertThat(brokers.awaitExit(1, Operator.WAIT)).isEqualTo(1);
+        assertThat(brokers.said(1))
+                .contains("no majority of the voters runs this version")
+                .contains(BOTH_WAYS);
+
+        brokers.use(1, old);
+        brokers.restart(List.of(1, 2));
+        operator.sees("cluster describe", "metadata version " + StoredVoters.FOUNDER.metadataVersion());
     }
 
     private void assertRefused(int id) {

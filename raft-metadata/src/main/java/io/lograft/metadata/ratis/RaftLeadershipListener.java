@@ -1,11 +1,19 @@
 package io.lograft.metadata.ratis;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Is notified when this voter becomes or stops being the controller, and when the set of voters changes. Gains and
  * losses of leadership strictly alternate. All methods except {@link #serverStopped} and {@link #restartNeeded} are called on one thread. None may
  * block.
  */
 public interface RaftLeadershipListener {
+
+    /**
+     * Completes with whether most of these voters run a build that can follow a raise of old metadata. An older build would
+     * acknowledge that entry, and then fail on it at each start.
+     */
+    CompletableFuture<Boolean> isMajorityUpgraded(VoterSet voters);
 
     /** This voter leads under the term, has applied all that precedes it, and the cluster has its id. */
     void becameController(long term);

@@ -2,9 +2,11 @@ package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -185,14 +187,28 @@ final class RaftLeadershipMonitor implements AutoCloseable {
             return;
         }
         isPreparing = true;
-        LOG.info("preparing the metadata: {}", command);
-        quorum.submit(command).whenComplete((reply, failure) -> {
+        CompletableFuture<Boolean> isSafe = quorum.image().brokers().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : listener.isMajorityUpgraded(quorum.voters());
+        isSafe.thenCompose(safe -> safe ? submit(command) : yieldToOlderBuild()).whenComplete((reply, failure) -> {
             try {
                 thread.execute(() -> guarded(() -> prepared(reply, failure)));
             } catch (RejectedExecutionException closed) {
                 LOG.debug("closed while the metadata was prepared", closed);
             }
         });
+    }
+
+    private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
+        LOG.info("preparing the metadata: {}", command);
+        return quorum.submit(command);
+    }
+
+    /** The older voters then go on with their cluster, and this broker refuses to join it. */
+    private CompletableFuture<MetadataCommandReply> yieldToOlderBuild() {
+        return quorum.transferLeadership(TRANSFER_TIMEOUT_MS)
+                .thenApply(done -> MetadataCommandReply.refused(
+                        ErrorCode.UNSUPPORTED_VERSION, "no majority of the voters runs this version of Lograft"));
     }
 
     private void prepared(MetadataCommandReply reply, Throwable failure) {

@@ -65,7 +65,7 @@ public final class QuorumSettingTable {
             .byDefault(true)
             .described("Whether the metadata version rises by itself once all brokers support a new one. After that,"
                     + " you cannot roll back. If any running broker has false, the version stays until you run"
-                    + " \"lograft metadata upgrade\".");
+                    + " \"lograft metadata upgrade\". A cluster below version 10 is raised to 10 in any case.");
 
     private QuorumSettingTable() {}
 }

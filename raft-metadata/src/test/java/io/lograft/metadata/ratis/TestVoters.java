@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,11 @@ final class TestVoters implements AutoCloseable {
         public void onImage(ClusterImage now) {
             image = now;
             imagesReplaced.incrementAndGet();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> isMajorityUpgraded(VoterSet voters) {
+            return CompletableFuture.completedFuture(true);
         }
 
         @Override

@@ -78,7 +78,8 @@ public final class ControllerNode implements AutoCloseable {
         runtime.greetWith(announcer::greeting);
         BrokerSessionRegistrar registrations = new BrokerSessionRegistrar(runtime, loop, probe, this::submit);
         this.status = new LocalVoterStatus(self, this::quorum);
-        this.voter = new LocalVoter(config, loop, starter, runtime, announcer, status, fatal);
+        this.voter = new LocalVoter(
+                config, loop, starter, runtime, announcer, status, new VoterVersionSurvey(self, transport), fatal);
         BootstrapClusterSearch search = new BootstrapClusterSearch(config, transport, localBroker, voter, status);
         this.startup = new VoterStartup(config, transport, starter, search, voter, status, fatal);
         LocalNodeInfo node = new LocalNodeInfo(config, localBroker, voter, status, search);

@@ -20,6 +20,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.SessionResponse;
 import io.lograft.wire.ErrorCodes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -398,12 +399,11 @@ final class ControllerRuntime implements MetadataCommitListener {
         return known;
     }
 
-    /** Returns the brokers with a session that do not want the metadata version to rise by itself. */
-    List<BrokerId> versionHolders() {
+    /** Returns a broker with a session that does not want the metadata version to rise by itself. */
+    Optional<BrokerId> versionHolder() {
         return sessions.keySet().stream()
                 .filter(broker -> sessions.get(broker).holdsMetadataVersion())
-                .sorted()
-                .toList();
+                .min(Comparator.naturalOrder());
     }
 
     /** Runs the callback once this broker is the controller, or when the wait times out. */
@@ -506,7 +506,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         greeting.get().ifPresent(peer::send);
         peer.sendImage(image, isResumed ? knownIndex : -1);
         // At once, so that the cluster has its version before its last broker is ready.
-        versions.raiseOrOffer();
+        versions.raiseOrWait();
     }
 
     void messageReceived(SessionStreamToBroker peer) {

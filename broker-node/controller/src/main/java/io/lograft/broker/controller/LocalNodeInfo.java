@@ -1,5 +1,6 @@
 package io.lograft.broker.controller;
 
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
@@ -64,6 +65,7 @@ final class LocalNodeInfo implements ControllerServiceApi.NodeInfo {
                 .setSelf(new Voter(config.self(), directory.directoryId()).toString())
                 .addAllFormation(VoterSetCodec.texts(directory.formation().orElse(List.of())))
                 .addAllVoters(VoterSetCodec.texts(voters))
+                .setMetadataVersion(MetadataVersion.LATEST)
                 .build();
     }
 }

@@ -43,6 +43,7 @@ final class LocalVoter {
     private final ControllerRuntime runtime;
     private final VoterStatusAnnouncer announcer;
     private final LocalVoterStatus status;
+    private final VoterVersionSurvey versions;
     private final Consumer<Throwable> fatal;
     private final BrokerId self;
 
@@ -64,6 +65,7 @@ final class LocalVoter {
             ControllerRuntime runtime,
             VoterStatusAnnouncer announcer,
             LocalVoterStatus status,
+            VoterVersionSurvey versions,
             Consumer<Throwable> fatal) {
         this.config = config;
         this.loop = loop;
@@ -71,6 +73,7 @@ final class LocalVoter {
         this.runtime = runtime;
         this.announcer = announcer;
         this.status = status;
+        this.versions = versions;
         this.fatal = fatal;
         this.self = config.self().broker();
     }
@@ -116,6 +119,11 @@ final class LocalVoter {
 
     /** Forwards Ratis's leadership and membership events to the loop. */
     private final class Leadership implements RaftLeadershipListener {
+        @Override
+        public CompletableFuture<Boolean> isMajorityUpgraded(VoterSet voters) {
+            return versions.isMajorityUpgraded(voters);
+        }
+
         @Override
         public void becameController(long term) {
             runtime.becameController(term);

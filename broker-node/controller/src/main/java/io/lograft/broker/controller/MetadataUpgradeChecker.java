@@ -18,6 +18,19 @@ final class MetadataUpgradeChecker {
     private MetadataUpgradeChecker() {}
 
     /**
+     * Why the version must not rise by itself. It also waits for a broker without a vote that is down, which may be in the
+     * middle of its upgrade, and may have to go back.
+     */
+    static Optional<String> reasonToWait(
+            int version, ClusterImage image, Collection<BrokerId> voters, Map<BrokerId, Integer> known) {
+        return blockedReason(version, image, voters, known)
+                .or(() -> image.brokers().keySet().stream()
+                        .filter(broker -> !known.containsKey(broker))
+                        .findFirst()
+                        .map(broker -> "broker " + broker + " is down; start it, or run: lograft metadata upgrade"));
+    }
+
+    /**
      * Why the version cannot be raised to this one; empty where it can.
      *
      * @param known the last version that each broker with a session knows

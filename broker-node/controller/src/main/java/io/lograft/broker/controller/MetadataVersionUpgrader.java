@@ -5,11 +5,9 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.setting.QuorumSettingTable;
-import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,39 +24,36 @@ final class MetadataVersionUpgrader {
 
     private final ControllerRuntime controller;
     private final Set<InternalTopic> takenNames = EnumSet.noneOf(InternalTopic.class);
-    private boolean isOffered;
+    private Optional<String> loggedReason = Optional.empty();
 
     MetadataVersionUpgrader(ControllerRuntime controller) {
         this.controller = controller;
     }
 
     void start(EventLoop loop) {
-        loop.scheduleEvery(TICK_MS, this::raiseOrOffer);
+        loop.scheduleEvery(TICK_MS, this::raiseOrWait);
     }
 
-    /** Raises the version if all brokers support the latest one, or logs once which of them hold it back. */
-    void raiseOrOffer() {
+    /** Raises the version if all brokers support the latest one, or logs what it waits for. */
+    void raiseOrWait() {
         warnOfTakenNames();
         int present = controller.image().metadataVersion();
-        if (!controller.isController()
-                || present >= MetadataVersion.LATEST
-                || blockedReason(MetadataVersion.LATEST).isPresent()) {
+        if (!controller.isController() || present >= MetadataVersion.LATEST) {
             return;
         }
-        List<BrokerId> holders = controller.versionHolders();
-        if (holders.isEmpty()) {
+        Optional<String> reason = MetadataUpgradeChecker.reasonToWait(
+                        MetadataVersion.LATEST, controller.image(), controller.voters(), controller.knownVersions())
+                .or(() -> controller
+                        .versionHolder()
+                        .map(broker -> "broker " + broker + " has " + QuorumSettingTable.UPGRADE_AUTO.key()
+                                + "=false. When you no longer need to roll back, run: lograft metadata upgrade"));
+        if (reason.isEmpty()) {
             LOG.info("raising the metadata version from {} to {}", present, MetadataVersion.LATEST);
             controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        } else if (!isOffered) {
-            isOffered = true;
-            LOG.warn(
-                    "all brokers know metadata version {}, but brokers {} keep the cluster at {} with {}=false. When you no"
-                            + " longer need to roll back, run: lograft metadata upgrade",
-                    MetadataVersion.LATEST,
-                    holders,
-                    present,
-                    QuorumSettingTable.UPGRADE_AUTO.key());
+        } else if (!reason.equals(loggedReason)) {
+            LOG.info("the metadata version stays at {}, because {}", present, reason.get());
         }
+        loggedReason = reason;
     }
 
     /** An older version let users create a topic under a name that is reserved now. Tells the operator once. */

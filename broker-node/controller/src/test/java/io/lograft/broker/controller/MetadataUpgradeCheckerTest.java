@@ -2,6 +2,8 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -10,16 +12,16 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class MetadataUpgradeCheckerTest {
-    private static final int OLD = MetadataVersion.FIRST;
+    private static final int OLD = MetadataVersion.OLDEST_SERVED;
     private static final int NEW = MetadataVersion.LATEST;
     private static final List<BrokerId> VOTERS = ids(1, 2, 3);
 
-    private final ClusterImage formed =
-            apply(ClusterImage.empty(), new MetadataCommand.FormCluster("cluster", MetadataVersion.FIRST));
+    private final ClusterImage formed = apply(ClusterImage.empty(), new MetadataCommand.FormCluster("cluster", OLD));
 
     private static List<BrokerId> ids(int... ids) {
         return IntStream.of(ids).mapToObj(BrokerId::new).toList();
@@ -48,6 +50,27 @@ final class MetadataUpgradeCheckerTest {
     void waitsForBrokersWithoutAVoteToo() {
         assertThat(MetadataUpgradeChecker.blockedReason(NEW, formed, ids(1), known(NEW, OLD, NEW)))
                 .isPresent();
+    }
+
+    @Test
+    void aBrokerWithoutAVoteThatIsDownStopsOnlyTheAutomaticRaise() {
+        ClusterImage withFourth = apply(
+                formed,
+                new MetadataCommand.RegisterBroker(
+                        new BrokerId(4),
+                        new UUID(0, 4),
+                        "",
+                        new BrokerAddress("host", 4, ""),
+                        List.of(new DirectoryId(new UUID(0, 4))),
+                        true,
+                        false));
+
+        assertThat(MetadataUpgradeChecker.blockedReason(NEW, withFourth, VOTERS, known(NEW, NEW, NEW)))
+                .isEmpty();
+        assertThat(MetadataUpgradeChecker.reasonToWait(NEW, withFourth, VOTERS, known(NEW, NEW, NEW)))
+                .contains("broker 4 is down; start it, or run: lograft metadata upgrade");
+        assertThat(MetadataUpgradeChecker.reasonToWait(NEW, formed, VOTERS, known(NEW, NEW, NEW)))
+                .isEmpty();
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
@@ -115,11 +114,11 @@ public final class BrokerDirectoryLayout {
         return DirectoryKind.of(directory) == DirectoryKind.LOGS;
     }
 
-    /** Returns the highest metadata version that a log directory has seen. Those of Lograft 0.6.0 or earlier do not tell. */
-    public OptionalInt storedMetadataVersion() {
+    /** Returns true if a log directory proves that its cluster has reached a metadata version at which this build serves. */
+    public boolean haveSeenServedVersion() {
         return config.storage().directories().stream()
                 .flatMapToInt(directory -> MetadataBackup.versionOf(directory.resolve(MetadataCopyFile.NAME)).stream())
-                .max();
+                .anyMatch(version -> version >= MetadataVersion.OLDEST_SERVED);
     }
 
     /**
@@ -128,7 +127,7 @@ public final class BrokerDirectoryLayout {
      */
     public boolean mayBelongToOldCluster() {
         return config.storage().directories().stream().anyMatch(BrokerDirectoryLayout::isLogDirectory)
-                && storedMetadataVersion().orElse(MetadataVersion.FIRST) < MetadataVersion.OLDEST_SERVED;
+                && !haveSeenServedVersion();
     }
 
     /** Returns the absolute path, without symbolic links if it exists. */
