@@ -30,18 +30,20 @@ final class LegacyLogReaderTest {
     void theSuccessorOfASickLeaderEndsAMoveFromVersion8On(int version, int replicaCount) {
         PartitionId id = beginMove(version);
 
-        world.submit(new MetadataCommand.JudgeBroker(
-                world.ref(1),
-                List.of(new HealthVerdict(
-                        MetadataWorld.directory(1),
-                        HealthVerdict.Kind.HUNG_DISK,
-                        "it ails",
-                        HealthVerdict.Stage.EXCLUDED,
-                        1,
-                        2))));
+        ClusterImage image = after(
+                world.image(),
+                new MetadataCommand.JudgeBroker(
+                        world.ref(1),
+                        List.of(new HealthVerdict(
+                                MetadataWorld.directory(1),
+                                HealthVerdict.Kind.HUNG_DISK,
+                                "it ails",
+                                HealthVerdict.Stage.EXCLUDED,
+                                1,
+                                2))));
 
-        assertThat(world.partition(id).leader()).isEqualTo(2);
-        assertThat(world.partition(id).replicas()).hasSize(replicaCount);
+        assertThat(image.partition(id).orElseThrow().leader()).isEqualTo(2);
+        assertThat(image.partition(id).orElseThrow().replicas()).hasSize(replicaCount);
     }
 
     @ParameterizedTest
