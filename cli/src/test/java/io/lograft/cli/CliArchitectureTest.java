@@ -17,6 +17,7 @@ import io.lograft.client.TopicSettingsDescription;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataVersion;
 import java.util.ServiceLoader;
 
 /** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
@@ -262,23 +263,23 @@ final class CliArchitectureTest {
             .that()
             .resideInAPackage("io.lograft.cli.kubernetes")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.cli",
-                    "io.lograft.cli.kubernetes",
-                    "io.lograft.cli.reassign",
-                    "io.lograft.cli.security",
-                    REPORT,
-                    TEXT,
-                    "io.lograft.client",
-                    "io.lograft.client.tls",
-                    "io.lograft.model",
-                    "picocli",
-                    TEXT,
-                    "com.fasterxml.jackson.databind..",
-                    "javax.net.ssl",
-                    "javax.security.auth.x500",
-                    "java..");
+            .onlyDependOnClassesThat(JavaClass.Predicates.equivalentTo(MetadataVersion.class)
+                    .or(JavaClass.Predicates.resideInAnyPackage(
+                            "io.lograft.cli",
+                            "io.lograft.cli.kubernetes",
+                            "io.lograft.cli.reassign",
+                            "io.lograft.cli.security",
+                            REPORT,
+                            TEXT,
+                            "io.lograft.client",
+                            "io.lograft.client.tls",
+                            "io.lograft.model",
+                            "picocli",
+                            TEXT,
+                            "com.fasterxml.jackson.databind..",
+                            "javax.net.ssl",
+                            "javax.security.auth.x500",
+                            "java..")));
 
     @ArchTest
     static final ArchRule ONLY_THE_ISSUER_USES_BOUNCY_CASTLE = noClasses()
