@@ -182,21 +182,12 @@ final class ClientArchitectureTest {
             .resideInAPackage("io.lograft.client.queue");
 
     @ArchTest
-    static final ArchRule QUEUES_DO_NOT_KNOW_THE_ENTRIES = classes()
+    static final ArchRule QUEUES_DO_NOT_KNOW_THE_ENTRIES = noClasses()
             .that()
             .resideInAPackage("io.lograft.client.queue")
-            .should(
-                    ArchConditions.onlyHaveDependenciesWhere(
-                            DescribedPredicate.describe(
-                                    "the target is no entry, except in the signature of the constructor of 0.3.0",
-                                    dependency -> !dependency
-                                                    .getTargetClass()
-                                                    .getName()
-                                                    .matches(ENTRIES)
-                                            || dependency
-                                                    .getDescription()
-                                                    .matches(
-                                                            "Constructor <.*[.]Queues[.]<init>[(][^,]*Session, [^,]*Admin, .*> has parameter .*"))));
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(ENTRIES);
 
     @ArchTest
     static final ArchRule THE_COMMAND_LINE_IS_ON_TOP = noClasses()

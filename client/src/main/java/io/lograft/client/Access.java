@@ -146,10 +146,6 @@ public final class Access {
     public Explanation explain(
             String user, Collection<String> groups, Operation operation, Resource resource, String host) {
         ExplainAccessResponse response = explainAccess(user, groups, operation, resource, host);
-        if (response.getGroupCount() != groups.size()) {
-            throw new LograftException(
-                    ErrorCode.UNSUPPORTED_VERSION, "a broker before version 0.7.0 knows no groups of tokens");
-        }
         return new Explanation(
                 response.getAllowed(),
                 response.getEnforced(),
@@ -160,12 +156,12 @@ public final class Access {
 
     /** Returns whether the user is among {@code super.users}, and not blocked. */
     public boolean isSuperUser(String user) {
-        ExplainAccessResponse response = explainAccess(user, List.of(), Operation.ALTER, Resource.CLUSTER, "");
-        return LegacyBrokerMessages.isSuperUser(response);
+        return explainAccess(user, List.of(), Operation.ALTER, Resource.CLUSTER, "").getSuperUser();
     }
 
     private ExplainAccessResponse explainAccess(
             String user, Collection<String> groups, Operation operation, Resource resource, String host) {
+        calls.requireSupportedCluster();
         return calls.callAndWait(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()

@@ -71,17 +71,7 @@ public final class Admin implements QueueTopics {
 
     /** Returns the admin API for queues. */
     public Queues queues() {
-        Duration timeout = Duration.ofMillis(timeoutMs);
-        ConsumerOptions options = ConsumerOptions.builder()
-                .autoCommit(Duration.ZERO)
-                .offsetReset(OffsetReset.EARLIEST)
-                .build();
-        return new Queues(
-                session,
-                this,
-                groups,
-                group -> new Consumer(session, group, options, timeout, ReadMemory.UNBOUNDED),
-                timeout);
+        return new Queues(session, this, groups, calls::requireSupportedCluster, Duration.ofMillis(timeoutMs));
     }
 
     /** Returns the admin API for transactional ids, and for open transactions that block consumers. */
@@ -138,7 +128,6 @@ public final class Admin implements QueueTopics {
     }
 
     /** Creates a topic; returns its id and its numbers of partitions and replicas. */
-    @Override
     public TopicListing createTopic(NewTopic topic) {
         return join(createTopicAsync(topic));
     }
@@ -224,7 +213,6 @@ public final class Admin implements QueueTopics {
     }
 
     /** Returns all topics, ordered by name. */
-    @Override
     public List<TopicListing> listTopics() {
         return join(listTopicsAsync());
     }

@@ -1,5 +1,8 @@
 package io.lograft.client;
 
+import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.DescribeClusterRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
@@ -16,6 +19,9 @@ import java.util.function.LongFunction;
 
 /** Sends the SDK's admin requests to any broker, and converts errors to {@link LograftException}. Thread-safe. */
 final class AdminCalls {
+    /** The metadata version of Lograft 0.8.0. */
+    private static final int OLDEST_METADATA_VERSION = 10;
+
 
     private final Session session;
     private final long timeoutMs;
@@ -28,6 +34,28 @@ final class AdminCalls {
     /** Sends a request to any broker, and waits for the response. */
     <Q, R> R callAndWait(MethodDescriptor<Q, R> method, Q request) {
         return join(call(idempotent(method, request), Function.identity()));
+    }
+
+    /**
+     * Throws with UNSUPPORTED_VERSION if the cluster is older than this SDK supports. Call it before a request of which
+     * an older broker would ignore a part. Such a broker refuses a method that it lacks by itself.
+     */
+    void requireSupportedCluster() {
+        requireSupported(
+                callAndWait(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()));
+    }
+
+    /** Throws with UNSUPPORTED_VERSION if this cluster is older than the SDK supports. */
+    static void requireSupported(DescribeClusterResponse cluster) {
+        int version = cluster.getMetadataVersion();
+        // A broker that has no metadata yet reports no cluster id.
+        if (version < OLDEST_METADATA_VERSION && !cluster.getClusterId().isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "this client needs brokers of Lograft 0.8.0 or later at metadata version " + OLDEST_METADATA_VERSION
+                            + ", and the cluster has metadata version " + version
+                            + "; upgrade the cluster, or use a client of its own release");
+        }
     }
 
     /** Sends a request to all live brokers, and waits for their responses. */

@@ -154,13 +154,9 @@ public final class MirrorAdmin {
     }
 
     private MirrorPlan create(CreateMirrorRequest.Builder request) {
+        calls.requireSupportedCluster();
         CreateMirrorResponse response =
                 calls.callSlow(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), SOURCE_TIME);
-        if (request.getUsers() && !response.getUsers()) {
-            throw new LograftException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the broker is too old to copy users, and has served the rest of the request without them");
-        }
         return new MirrorPlan(
                 response.getTopicsList().stream()
                         .map(topic -> new MirrorPlan.Topic(
@@ -242,7 +238,7 @@ public final class MirrorAdmin {
 
     /**
      * Adds regular expressions to those of the topics that the mirror copies and leaves out. To include one that is
-     * excluded ends that exclusion. Needs metadata version 10. Throws with UNSAFE_CHANGE if a mirrored topic would be left out.
+     * excluded ends that exclusion. Throws with UNSAFE_CHANGE if a mirrored topic would be left out.
      */
     public void selectTopics(String name, Collection<String> included, Collection<String> excluded) {
         alter(change(name, MirrorAction.MIRROR_ACTION_SELECT)
@@ -358,6 +354,7 @@ public final class MirrorAdmin {
 
     private Ending plan(EndMirrorRequest.Builder request) {
         checkNamed(request.getName());
+        calls.requireSupportedCluster();
         DescribeMirrorsResponse response = calls.callSlow(
                 MirrorServiceGrpc.getDescribeMirrorsMethod(),
                 DescribeMirrorsRequest.newBuilder()
@@ -365,10 +362,6 @@ public final class MirrorAdmin {
                         .setPlannedEnd(request)
                         .build(),
                 SOURCE_TIME);
-        if (!response.hasPlannedEnd()) {
-            throw new LograftException(
-                    ErrorCode.UNSUPPORTED_VERSION, "the broker is too old to plan a promotion or failover");
-        }
         MirrorStatus status = response.getMirrors(0);
         List<String> notes = new ArrayList<>(status.getUpkeep().getNotesList());
         notes.addAll(response.getPlannedEnd().getNotesList());

@@ -1,5 +1,7 @@
 package io.lograft.client;
 
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
@@ -175,7 +177,7 @@ public final class Operations {
 
     /**
      * Returns when each kind of problem began that makes the cluster unhealthy. So it is empty for a healthy cluster. The
-     * answer is a few seconds old, and brokers up to 0.5.0 know only the problems that the metadata show.
+     * answer is a few seconds old.
      */
     public Map<Problem, Instant> problems() {
         return decodeProblems(calls.callAndWait(
@@ -185,7 +187,7 @@ public final class Operations {
 
     /** Asks each live broker what is wrong. You must be allowed to describe the cluster. */
     public ClusterHealth health() {
-        return new ClusterHealthQuery(calls, DescribeHealthRequest.getDefaultInstance()).run();
+        return health(DescribeHealthRequest.getDefaultInstance());
     }
 
     /**
@@ -193,10 +195,13 @@ public final class Operations {
      * what concerns the partitions that you may see.
      */
     public ClusterHealth healthOfTopics() {
-        return new ClusterHealthQuery(
-                        calls,
-                        DescribeHealthRequest.newBuilder().setTopicsOnly(true).build())
-                .run();
+        return health(DescribeHealthRequest.newBuilder().setTopicsOnly(true).build());
+    }
+
+    private ClusterHealth health(DescribeHealthRequest request) {
+        DescribeHealthResponse response = calls.callAndWait(DiagnosticsServiceGrpc.getDescribeHealthMethod(), request);
+        AdminCalls.requireSupported(response.getCluster());
+        return ClusterHealth.of(response);
     }
 
     static Map<Problem, Instant> decodeProblems(Map<String, Long> sinceMs) {

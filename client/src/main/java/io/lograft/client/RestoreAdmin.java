@@ -42,8 +42,6 @@ public final class RestoreAdmin {
     /** The broker lists all keys of the source, which may be millions. */
     private static final Duration CLUSTER_TIME = Duration.ofHours(1);
 
-    private static final int NEW_NAMES_FROM_VERSION = 6;
-
     private final AdminCalls calls;
 
     /** How a restored cluster treats the source cluster's objects in remote storage. */
@@ -153,8 +151,7 @@ public final class RestoreAdmin {
     }
 
     /**
-     * Takes a restore point now, and waits until remote storage has it. Needs metadata version 7, and permission to
-     * alter the cluster.
+     * Takes a restore point now, and waits until remote storage has it. Needs permission to alter the cluster.
      *
      * @param timeout up to an hour. After it, this throws with REQUEST_TIMED_OUT, and says what the point still waits
      *     for
@@ -200,15 +197,18 @@ public final class RestoreAdmin {
 
     /**
      * Restores a deleted topic under a name of your choice, which may be its old one. Its groups and queues keep their
-     * offsets under the new name. A new name needs metadata version 6, and permission to read the old topic and to
-     * write the new one.
+     * offsets under the new name. A new name needs permission to read the old topic and to write the new one.
      *
      * @param id needed if several deleted topics have the name
      */
     public RestoredTopicReport restoreTopicAs(String name, Optional<TopicId> id, String newName) {
         RestoreTopicRequest.Builder request = RestoreTopicRequest.newBuilder().setName(name);
         if (!newName.equals(name)) {
-            requireNewNames(newName);
+            // A broker would take an empty name for the old one.
+            if (newName.isEmpty()) {
+                throw new LograftException(ErrorCode.INVALID_TOPIC_NAME, "the new name of the topic is empty");
+            }
+            calls.requireSupportedCluster();
             request.setNewName(newName);
         }
         request.setTopicId(idOf(name, id));
@@ -216,7 +216,7 @@ public final class RestoreAdmin {
         return reportOf(response);
     }
 
-    /** Throws if a broker of 0.6.0 to 0.8.0 has renamed another topic to free the name, because its records are left out. */
+    /** Throws if a broker of 0.8.0 has renamed another topic to free the name, because its records are left out. */
     @SuppressWarnings("deprecation")
     static RestoredTopicReport reportOf(RestoreTopicResponse response) {
         if (!response.getReplacedTopic().isEmpty()) {
@@ -274,36 +274,7 @@ public final class RestoreAdmin {
 
     /** Resolves the deleted topic's id, which a broker needs to recognize a retry after a lost response. */
     private ByteString idOf(String name, Optional<TopicId> id) {
-        if (id.isPresent()) {
-            return WireBytes.topicId(id.get());
-        }
-        try {
-            return findId(name);
-        } catch (LograftException refused) {
-            if (refused.code() != ErrorCode.UNSUPPORTED_VERSION) {
-                throw refused;
-            }
-            // Brokers before 0.5.0 choose by the name.
-            return ByteString.EMPTY;
-        }
-    }
-
-    /**
-     * Throws unless the brokers will apply the new name. An older broker would ignore it, and any broker would ignore
-     * an empty one.
-     */
-    private void requireNewNames(String newName) {
-        if (newName.isEmpty()) {
-            throw new LograftException(ErrorCode.INVALID_TOPIC_NAME, "the new name of the topic is empty");
-        }
-        int version =
-                AdminCalls.join(new BrokerAdminCalls(calls).describeCluster()).metadataVersion();
-        if (version < NEW_NAMES_FROM_VERSION) {
-            throw new LograftException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "a topic can be restored under a new name from metadata version " + NEW_NAMES_FROM_VERSION
-                            + " on, and this cluster has " + version + "; run: lograft metadata upgrade");
-        }
+        return id.map(WireBytes::topicId).orElseGet(() -> findId(name));
     }
 
     private static List<GroupAtRisk> groups(List<io.lograft.proto.v1.GroupAtRisk> atRisk) {

@@ -53,15 +53,15 @@ public final class ErrorCodes {
                 .build();
     }
 
-    /** Decodes a failure. Brokers up to 0.5.0 send only its code and message. */
+    /** Decodes a failure. */
     public static Failure read(io.lograft.proto.v1.Failure sent) {
-        return LegacyBrokerMessages.decode(new Failure(
+        return new Failure(
                 fromProto(sent.getCode()),
                 sent.getMessage(),
                 sent.getReason().isEmpty() ? sent.getMessage() : sent.getReason(),
                 Failure.Remedy.ofWireName(sent.getRemedy()),
                 sent.getLimit(),
-                sent.getDetailsMap()));
+                sent.getDetailsMap());
     }
 
     /** Returns the reason to send, which is empty if it would only repeat the message. */

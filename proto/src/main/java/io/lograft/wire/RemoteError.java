@@ -35,13 +35,13 @@ public record RemoteError(ErrorCode code, String message, Map<String, String> de
     public Failure failure() {
         Map<String, String> others = new HashMap<>(details);
         others.keySet().removeAll(Set.of(REASON, REMEDY, LIMIT));
-        return LegacyBrokerMessages.decode(new Failure(
+        return new Failure(
                 code,
                 message,
                 details.getOrDefault(REASON, message),
                 Failure.Remedy.ofWireName(details.get(REMEDY)),
                 details.getOrDefault(LIMIT, ""),
-                others));
+                others);
     }
 
     /** For example {@code UNKNOWN_TOPIC: no topic 'orders'}. */

@@ -49,15 +49,12 @@ import java.util.function.Function;
  * group.
  */
 public final class Queues {
-    private static final String TAKES_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
-    private static final int REDRIVEN_MAX = 256;
-
     /** A description does not wait longer for a partition without a leader. */
     private static final long DESCRIBE_MS_MAX = 5_000;
 
     private final QueueTopics topicAdmin;
     private final Groups groups;
-    private final Function<String, Consumer> consumers;
+    private final Runnable clusterCheck;
     private final QueueAdminCalls calls;
     private final long timeoutMs;
 
@@ -81,29 +78,19 @@ public final class Queues {
     /**
      * Creates the admin client for queues. This constructor is internal; call {@code Admin.queues()} instead.
      *
-     * @param consumers creates a consumer for a group
+     * @param clusterCheck throws if the cluster is older than the SDK supports
      */
     public Queues(
             Session session,
             QueueTopics topicAdmin,
             Groups groups,
-            Function<String, Consumer> consumers,
+            Runnable clusterCheck,
             Duration timeout) {
         this.topicAdmin = topicAdmin;
         this.groups = groups;
-        this.consumers = consumers;
+        this.clusterCheck = clusterCheck;
         this.timeoutMs = timeout.toMillis();
         this.calls = new QueueAdminCalls(session, timeoutMs);
-    }
-
-    /**
-     * The constructor of 0.3.0.
-     *
-     * @deprecated call {@code Admin.queues()}
-     */
-    @Deprecated(since = "0.4.0")
-    public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
-        this(session, admin, new Groups(session, timeout), consumers, timeout);
     }
 
     long timeoutMs() {
@@ -116,13 +103,10 @@ public final class Queues {
      */
     public boolean create(NewQueue queue) {
         CreateQueueRequest request = creation(queue);
-        CreateQueueResponse checked = validate(request);
-        boolean existed = checked.getExisted();
+        boolean existed = validate(request).getExisted();
         if (!existed) {
             checkExist(queue.topics());
-            if (!checked.getPreparesDeadLetterTopic()) {
-                prepareDeadLetterTopic(queue.deadLetterTopic(), queue.topics());
-            }
+            clusterCheck.run();
             existed = !calls.create(request);
         }
         DescribeQueueResponse created = find(queue.name());
@@ -156,32 +140,6 @@ public final class Queues {
 
     private void checkExist(Collection<String> topics) {
         topics.forEach(topicAdmin::describeTopic);
-    }
-
-    /** Creates and checks the dead-letter topic, which a coordinator of 0.3.0 leaves to its clients. */
-    private void prepareDeadLetterTopic(String name, List<String> sources) {
-        if (name.isEmpty()) {
-            return;
-        }
-        if (sources.contains(name)) {
-            throw new LograftException(
-                    ErrorCode.INVALID_CONFIG, "a queue cannot read its own dead-letter topic '" + name + "'");
-        }
-        if (topicAdmin.listTopics().stream().noneMatch(topic -> topic.name().equals(name))) {
-            try {
-                topicAdmin.createTopic(NewTopic.of(name).withPartitions(1).withConfig(TAKES_DEAD_LETTERS, "true"));
-            } catch (LograftException e) {
-                if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
-                    throw e;
-                }
-            }
-        }
-        if (!Boolean.parseBoolean(topicAdmin.describeTopic(name).configs().get(TAKES_DEAD_LETTERS))) {
-            throw new LograftException(
-                    ErrorCode.INVALID_CONFIG,
-                    "topic '" + name + "' takes no dead letters: set " + TAKES_DEAD_LETTERS
-                            + "=true on it, or name another topic");
-        }
     }
 
     /** Adds topics to the queue. They start according to its {@code share.auto.offset.reset}. */
@@ -230,10 +188,7 @@ public final class Queues {
 
     /** Sets and removes settings. A removed one has the brokers' default. A missing dead-letter topic is created. */
     public void alter(String queue, Map<String, String> set, Collection<String> remove) {
-        DescribeQueueResponse found = find(queue);
-        if (!found.getPreparesDeadLetterTopic()) {
-            prepareDeadLetterTopic(set.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""), found.getTopicsList());
-        }
+        clusterCheck.run();
         calls.coordinator(
                 queue,
                 QueueServiceGrpc.getAlterQueueMethod(),
@@ -315,61 +270,22 @@ public final class Queues {
      * letter is redriven once, also if this call fails and is repeated.
      */
     public Redriven redrive(String queue) {
-        DescribeQueueResponse found = find(queue);
-        return found.getRedrives() ? calls.redrive(queue, List.of()) : redriveFromClient(queue, found);
+        return calls.redrive(queue, List.of());
     }
 
     /**
      * Redrives up to 256 chosen dead letters. The others remain for a later redrive, which skips these. Dead letters
      * that were already redriven are ignored and not counted.
      *
-     * <p>Throws with INVALID_REQUEST, and offers nothing, if one is not a dead letter of this queue, or before metadata
-     * version 6.
+     * <p>Throws with INVALID_REQUEST, and offers nothing, if one is not a dead letter of this queue.
      */
     public Redriven redrive(String queue, Collection<LetterId> letters) {
-        if (!find(queue).getRedrives()) {
-            throw new LograftException(
-                    ErrorCode.INVALID_REQUEST,
-                    "choosing dead letters needs metadata version 6: run lograft metadata upgrade");
+        if (letters.isEmpty()) {
+            // A request without dead letters would redrive all.
+            find(queue);
+            return new Redriven(0, 0, 0);
         }
-        // A request without dead letters would redrive all.
-        return letters.isEmpty() ? new Redriven(0, 0) : calls.redrive(queue, new LinkedHashSet<>(letters));
-    }
-
-    /**
-     * Redrives from the client, as needed before metadata version 6. It reads the dead letters, and keeps its position
-     * in the group {@code QUEUE.redrive}.
-     */
-    private Redriven redriveFromClient(String queue, DescribeQueueResponse found) {
-        String topic = found.getSettingsOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "");
-        if (topic.isEmpty()) {
-            throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
-        }
-        ClientMetadataSnapshot view = calls.view();
-        Set<TopicPartition> partitions = Set.copyOf(QueueAdminCalls.partitions(view, found.getTopicsList()));
-        List<Redriven> parts = new ArrayList<>();
-        try (Consumer consumer = consumers.apply(queue + ".redrive")) {
-            DeadLetterSourceOffsetReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
-                boolean isThere = partitions.contains(source.partition()) && source.isIn(view);
-                parts.add(
-                        new Redriven(offsets.size(), isThere ? redrive(queue, found, source.partition(), offsets) : 0));
-            });
-        }
-        return new Redriven(
-                parts.stream().mapToLong(Redriven::deadLetters).sum(),
-                parts.stream().mapToLong(Redriven::offered).sum());
-    }
-
-    private long redrive(String queue, DescribeQueueResponse found, TopicPartition source, List<Long> offsets) {
-        long offered = 0;
-        for (int from = 0; from < offsets.size(); from += REDRIVEN_MAX) {
-            CommandQueueRequest command = commandOf(queue, found, CommandQueueRequest.Kind.KIND_REDRIVE)
-                    .addAllOffsets(offsets.subList(from, Math.min(offsets.size(), from + REDRIVEN_MAX)))
-                    .build();
-            offered += QueueProtoConverter.changedCount(
-                    calls.command(command, List.of(source), timeoutMs).values());
-        }
-        return offered;
+        return calls.redrive(queue, new LinkedHashSet<>(letters));
     }
 
     /**

@@ -70,17 +70,7 @@ public final class AppendAtOffsetSender {
                 ProduceServiceGrpc.getAppendAtOffsetMethod(),
                 request,
                 timeoutMs,
-                reply -> done.complete(
-                        reply.failure() != null && reply.failure().code() == ErrorCode.UNSUPPORTED_VERSION
-                                ? ClientRpcSender.Reply.failed(tooOld(leader, partition))
-                                : nextOffsetOf(topic, partition, reply)));
-    }
-
-    private static Failure tooOld(int leader, TopicPartition partition) {
-        return new Failure(
-                ErrorCode.UNSUPPORTED_VERSION,
-                "broker " + leader + ", which leads " + partition
-                        + ", does not support imports yet; upgrade all brokers first");
+                reply -> done.complete(nextOffsetOf(topic, partition, reply)));
     }
 
     private ClientRpcSender.Reply<Long> nextOffsetOf(
