@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 import { type Connection, type Link, loadProtos, type Method, metadataService, Retries } from "./connection";
 import type { GroupDescription, QueueDescription, TopicDescription } from "./descriptions";
-import { known, LograftError, ofFailure } from "./errors";
+import { brokerTooOld, known, LograftError, ofFailure } from "./errors";
 import type { AdminServiceDefinition } from "./generated/lograft/v1/AdminService";
 import type { CommandQueueRequest } from "./generated/lograft/v1/CommandQueueRequest";
 import type { CreateQueueRequest } from "./generated/lograft/v1/CreateQueueRequest";
@@ -320,8 +320,7 @@ async function listGroups(link: Link) {
   );
   const groups = new Map(answers.flatMap((answer) => answer.groups).map((group) => [group.groupId, group]));
   const covered = new Set(answers.flatMap(({ leaderEpochs }) => Object.keys(leaderEpochs)));
-  // Brokers before 0.6.0 list groups, but name no partitions.
-  if (covered.size < offsetsTopic.partitions.length && (covered.size > 0 || groups.size === 0)) {
+  if (covered.size < offsetsTopic.partitions.length) {
     throw new LograftError(
       "COORDINATOR_NOT_AVAILABLE",
       "some groups have no coordinator, so the list would be incomplete",
@@ -426,12 +425,7 @@ async function createQueue(link: Link, queue: string, request: CreateQueueReques
   const checked = await call(services().queues.CreateQueue, { ...request, queue, validateOnly: true });
   if (checked.existed) return false;
   allGood(await findTopics(link, request.topics ?? []));
-  if (request.settings?.[DEAD_LETTER_TOPIC] !== "" && !checked.preparesDeadLetterTopic) {
-    throw new LograftError(
-      "UNSUPPORTED_VERSION",
-      "brokers of 0.3.0 do not create the dead-letter topic; use `lograft queue create`",
-    );
-  }
+  if (!checked.preparesDeadLetterTopic) throw brokerTooOld(link.address);
   return !(await call(services().queues.CreateQueue, { ...request, queue })).existed;
 }
 

@@ -3,9 +3,6 @@
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
 
-// This must not match a message that goes on to say that records may have been written.
-const LEGACY_LIMIT = / \(limit ([a-z.-]+)\)(?:; all records of \S+ from sequence \d+ on have failed: [a-z ]+)?$/;
-
 /** Returns the code's name and the metadata in a google.rpc.Status, or undefined if no broker wrote it. */
 export function readErrorInfo(status: Buffer): { code: string; metadata: Record<string, string> } | undefined {
   const info = fields(status, 3) // Status.details
@@ -16,11 +13,6 @@ export function readErrorInfo(status: Buffer): { code: string; metadata: Record<
     code: text(info, 1),
     metadata: Object.fromEntries(fields(info, 3).map((entry) => [text(entry, 1), text(entry, 2)])),
   };
-}
-
-/** Returns the limit that a broker up to 0.5.0 names only in its message, or an empty string. */
-export function legacyLimit(code: string, message: string): string {
-  return code === "BUSY" ? (LEGACY_LIMIT.exec(message)?.[1] ?? "") : "";
 }
 
 function text(encoded: Buffer, number: number): string {

@@ -2,7 +2,7 @@
 
 import { inspect, types } from "node:util";
 import { type StatusObject, status } from "@grpc/grpc-js";
-import { legacyLimit, readErrorInfo } from "./error-info";
+import { readErrorInfo } from "./error-info";
 
 // A missing topic and a damaged batch are left out: waiting does not fix them.
 const RETRIABLE = new Set(
@@ -28,7 +28,7 @@ const ADVICE = new Map([
   ["RESEND_RECORDS", ""], // The publisher opens a new stream by itself.
 ]);
 
-/** What a broker sends beside a failure's code and message. Brokers up to 0.5.0 send no reason, remedy or limit. */
+/** What a broker sends beside a failure's code and message. */
 interface FailureFields {
   reason?: string;
   remedy?: string;
@@ -78,7 +78,13 @@ export function ofFailure(failure: { code: string | number; message: string } & 
   const advice = ADVICE.get(failure.remedy ?? "");
   const message = advice === undefined ? failure.message : (failure.reason || failure.message) + advice;
   const code = String(failure.code).replace("ERROR_CODE_", "");
-  return new LograftError(code, message, { ...failure, limit: failure.limit || legacyLimit(code, failure.message) });
+  return new LograftError(code, message, failure);
+}
+
+/** For a broker whose response shows that it has ignored a part of the request. */
+export function brokerTooOld(address: string): LograftError {
+  const message = `this package needs brokers of Lograft 0.8.0 or later, and ${address} is older`;
+  return new LograftError("UNSUPPORTED_VERSION", message);
 }
 
 export function ofCall(ended: StatusObject, address: string): LograftError {

@@ -28,7 +28,6 @@ export class Publisher {
   readonly #retries: Retries;
   readonly #waiters: Array<() => void> = [];
   #stream?: PublishStream;
-  #takesBatches = true;
   #cause?: LograftError;
   #heardAt = 0;
   #reopenAt = 0;
@@ -163,7 +162,7 @@ export class Publisher {
   }
 
   #connect(): PublishStream {
-    const stream: PublishStream = new PublishStream(this.connection.open(), this.#takesBatches, this.#name, {
+    const stream: PublishStream = new PublishStream(this.connection.open(), this.#name, {
       answered: (response) => {
         this.#cause = stream.toRetry = this.#outbox.onResponse(response) ?? stream.toRetry;
         this.#heardAt = performance.now();
@@ -183,10 +182,7 @@ export class Publisher {
     const error = thrown instanceof LograftError ? thrown : new LograftError("INTERNAL", String(thrown));
     if (this.#stream && error.retriable) this.connection.avoid(this.#stream.link);
     this.#disconnect();
-    if (error.code === "UNSUPPORTED_VERSION" && this.#takesBatches) {
-      this.#takesBatches = false;
-    } else if (this.#retries.allows(error)) {
-      this.#takesBatches = true; // The next broker may be newer.
+    if (this.#retries.allows(error)) {
       this.#cause = error;
       this.#reopenAt = performance.now() + this.#retries.pauseMs("publishing", error);
     } else {

@@ -11,7 +11,6 @@ import type { SendsEnded } from "./handler-sends";
 import { after, FENCED, lastOfEach, MISSING, Reading } from "./reading";
 import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
 import {
-  optionForNewBrokers,
   POLL_INTERVAL_MS_MAX,
   pollIntervalMs,
   type RebalanceCallback,
@@ -25,8 +24,6 @@ import { transact } from "./transactions";
 const TURN_MS = 50;
 const WAIT_MS = 200;
 const PROGRESS_MS_MAX = 1_000;
-// Brokers up to version 0.6.0 know no poll interval, and would wait for only 5 seconds.
-const OLD_RELEASE_TIMEOUT_MS = 30_000;
 
 /** Takes the records of a subscription from one stream after another, and runs the rebalance callbacks between them. */
 export class Reader {
@@ -61,8 +58,6 @@ export class Reader {
   #progressDue = 0;
   #turnDue = 0;
   #hasMissedTopic = false;
-  /** Whether the last broker that answered had version 0.6.0 or older. */
-  #isBrokerOld = false;
 
   constructor(
     private readonly connection: Connection,
@@ -101,7 +96,6 @@ export class Reader {
       const stream = this.#stream ?? (await this.#connect());
       // All responses are taken in first, so that a revocation does not wait behind buffered records.
       for (let response = stream.poll(); response; response = stream.poll()) {
-        if (stream.reading.isBrokerOld === undefined && !this.#accepts(stream, response)) return [];
         await this.#onResponse(stream.reading, response);
       }
       // A callback may have stopped the subscription.
@@ -173,17 +167,17 @@ export class Reader {
   seek(targets: Seek[]): void {
     this.assignment.require(targets);
     const names = new Set(targets.map(nameOf));
-    this.#readingFor("seek").seek(targets);
+    this.#reading.seek(targets);
     this.#current = this.#current.filter((position) => !names.has(nameOf(position)));
   }
 
   pause(partitions: readonly TopicPartition[]): void {
-    this.#readingFor("pause").pause(this.assignment.require(partitions));
+    this.#reading.pause(this.assignment.require(partitions));
   }
 
   /** A partition that is no longer assigned needs no resuming, so that is no error. */
   resume(partitions: readonly TopicPartition[]): void {
-    this.#readingFor("resume").resume(partitions);
+    this.#reading.resume(partitions);
   }
 
   /** Ends the wait of {@link take}, which returns no more records. */
@@ -259,7 +253,6 @@ export class Reader {
     stream.start({
       ...startOf(this.options),
       maxPollIntervalMs: group ? this.#pollIntervalMs : 0,
-      ...(this.#isBrokerOld && this.#needsReleaseTimeout && { releaseTimeoutMs: OLD_RELEASE_TIMEOUT_MS }),
       topics: this.topics,
       positions: [...this.#positions],
       topicIds: this.#changes.firstIds(),
@@ -268,33 +261,12 @@ export class Reader {
     return stream;
   }
 
-  get #needsReleaseTimeout(): boolean {
-    return Boolean(this.options.group) && this.options.releaseTimeoutMs === undefined;
-  }
-
   /** Begins added partitions at their start, as an unbroken stream would. */
   async #updatePositions(link: Link): Promise<void> {
     const names = [...new Set([...this.topics, ...this.#positions.map(({ topic }) => topic)])];
     const { topics } = await link.call(metadataService.DescribeTopics, { names }, PROBE_TIMEOUT_MS);
     const added = this.#changes.addedPartitions(topics).filter(({ topic }) => this.topics.includes(topic));
     this.#positions = lastOfEach([...added, ...this.#positions]);
-  }
-
-  /** Judges a stream by its first response. Returns false if it was closed, to be opened again in an old broker's terms. */
-  #accepts(stream: SubscribeStream, { started }: Response): boolean {
-    const isSurprise = !started && !this.#isBrokerOld;
-    this.#isBrokerOld = stream.reading.isBrokerOld = !started;
-    if (started) return true;
-    const { paused, seeks } = this.assignment;
-    const option =
-      paused.size + seeks.size > 0
-        ? "seek or pause"
-        : optionForNewBrokers(this.options, this.connection.sessionTimeoutMs);
-    if (option) throw needsNewBroker(option);
-    if (!(isSurprise && this.#needsReleaseTimeout)) return true;
-    this.#stream = undefined;
-    stream.close();
-    return false;
   }
 
   async #onResponse(reading: Reading, response: Response): Promise<void> {
@@ -338,8 +310,7 @@ export class Reader {
   }
 
   /** Between two streams, requests are only noted in the assignment, from which the next stream takes them. */
-  #readingFor(feature: string): Reading {
-    if (this.#isBrokerOld) throw needsNewBroker(feature);
+  get #reading(): Reading {
     return this.#stream?.reading ?? new Reading(() => {}, false, this.connection.warn, undefined, this.assignment);
   }
 
@@ -366,15 +337,11 @@ export class Reader {
   #extendPollInterval(): void {
     const tookMs = Math.ceil(this.singleRecordMs);
     this.singleRecordMs = 0;
-    if (this.options.maxPollIntervalMs !== undefined || this.#isBrokerOld || tookMs <= this.#pollIntervalMs) return;
+    if (this.options.maxPollIntervalMs !== undefined || tookMs <= this.#pollIntervalMs) return;
     this.#pollIntervalMs = Math.min(2 * tookMs, POLL_INTERVAL_MS_MAX);
     const cure = "set maxPollIntervalMs to choose it yourself";
     this.connection.warn(
       `one record took ${tookMs} ms, so the member joins again with a poll interval of ${this.#pollIntervalMs} ms; ${cure}`,
     );
   }
-}
-
-function needsNewBroker(feature: string): LograftError {
-  return new LograftError("UNSUPPORTED_VERSION", `${feature} needs a broker that is newer than version 0.6.0`);
 }

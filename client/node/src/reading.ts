@@ -3,7 +3,7 @@ import type { GrowingCredit } from "./credit";
 import { type LograftError, ofFailure } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
-import { fromWire, type LogRecord, nameOf, type Position, sizeOf, type TopicPartition } from "./records";
+import { fromWire, type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
 
 /** Another member has the partition now, and gets its uncommitted records again. */
 export const FENCED = ["ILLEGAL_GENERATION", "UNKNOWN_MEMBER"];
@@ -33,8 +33,6 @@ export class Reading {
   commitFailure?: LograftError;
   /** That of the records that were taken last. */
   membership = "";
-  /** Whether the broker has version 0.6.0 or older. Undefined before its first response. */
-  isBrokerOld?: boolean;
   readonly #deliveries: Array<Pick<Response, "records" | "membership"> & { credit: number }> = [];
   readonly #uncommitted = new Map<string, Position>();
   /** The number of unanswered seeks of each partition. Its records are out of date until the last answer. */
@@ -72,8 +70,7 @@ export class Reading {
     if (records.length > 0) {
       const current =
         this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
-      // Older brokers do not say how much credit a response took. Too much credit only makes the buffer larger.
-      this.#deliveries.push({ records: current, membership, credit: creditUsed || generousSize(records) });
+      this.#deliveries.push({ records: current, membership, credit: creditUsed });
       this.#rewindPaused();
     }
     const added = assigned.length > 0 ? this.#onAssigned(assigned) : [];
@@ -158,7 +155,7 @@ export class Reading {
   /** Tells the broker that the application is not stuck. */
   showProgress(): void {
     if (this.#uncommitted.size > 0) this.commit();
-    else if (this.hasGroup && this.#deliveries.length > 0 && !this.isBrokerOld) this.send({ creditBytes: 0 });
+    else if (this.hasGroup && this.#deliveries.length > 0) this.send({ creditBytes: 0 });
   }
 
   onCommitted(results: Response["committed"]): void {
@@ -237,8 +234,4 @@ export class Reading {
       delivery.records = delivery.records.filter((record) => !names.has(nameOf(record)));
     }
   }
-}
-
-function generousSize(records: Response["records"]): number {
-  return records.reduce((sum, { topic, ...record }) => sum + sizeOf({ topic, record }), 0);
 }

@@ -4,7 +4,7 @@ import { writeSync } from "node:fs";
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { type Metadata, type StatusObject, status } from "@grpc/grpc-js";
 import { Link } from "./connection";
-import { heartbeatIntervalMs, heartbeatOf } from "./heartbeats";
+import { heartbeatIntervalMs } from "./heartbeats";
 import {
   bufferOf,
   DETAILS,
@@ -51,7 +51,6 @@ function relay(
     () => link.probe(Infinity),
     (details) => finish({ code: status.UNAVAILABLE, details }),
   );
-  let heartbeat = heartbeatOf(path);
   let heartbeats: NodeJS.Timeout | undefined;
   let report: NodeJS.Timeout | undefined;
   let isAnswered = false;
@@ -71,7 +70,7 @@ function relay(
       call.write(bufferOf(message));
       // The first request has to be the application's.
       heartbeats ??= setInterval(
-        () => call.writableEnded || call.write(heartbeat),
+        () => call.writableEnded || call.write(Buffer.alloc(0)),
         heartbeatIntervalMs(sessionTimeoutMs),
       );
     }
@@ -80,10 +79,9 @@ function relay(
     for (const ticket of headers.get(TICKET_HEADER)) post({ ticket: String(ticket) });
   });
   call.on("data", (response: Buffer) => {
-    watch.heard({ isHeartbeat: isAnswered && response.length === 0 });
-    if (!isAnswered) heartbeat = heartbeatOf(path, response);
+    watch.heard();
     // The answers to heartbeats would pile up behind a handler that hangs.
-    else if (response.length === 0) return;
+    if (isAnswered && response.length === 0) return;
     isAnswered = true;
     const copy = new Uint8Array(response);
     port.postMessage(copy, [copy.buffer]);

@@ -14,8 +14,6 @@ export class SilenceWatch {
   readonly #timer = setInterval(() => void this.#check(), CHECK_MS).unref();
   #silentChecks = 0;
   #responseCount = 0;
-  /** Brokers up to version 0.6.0 do not. */
-  #answersHeartbeats = false;
   #isProbing = false;
 
   constructor(
@@ -23,10 +21,9 @@ export class SilenceWatch {
     private readonly onLost: (reason: string) => void,
   ) {}
 
-  heard({ isHeartbeat }: { isHeartbeat: boolean }): void {
+  heard(): void {
     this.#silentChecks = 0;
     this.#responseCount++;
-    this.#answersHeartbeats ||= isHeartbeat;
   }
 
   stop(): void {
@@ -34,7 +31,7 @@ export class SilenceWatch {
   }
 
   async #check(): Promise<void> {
-    if (++this.#silentChecks >= SILENT_CHECKS_MAX && this.#answersHeartbeats) {
+    if (++this.#silentChecks >= SILENT_CHECKS_MAX) {
       return this.onLost(`no heartbeat was answered for ${SILENT_CHECKS_MAX * CHECK_MS} ms`);
     }
     if (this.#silentChecks % PROBE_AFTER_CHECKS !== 0 || this.#isProbing) return;

@@ -85,13 +85,3 @@ export function startOf(options: SubscribeOptions): Start {
     reportStart: true,
   };
 }
-
-/** Names an option in use that brokers up to version 0.6.0 would ignore. */
-export function optionForNewBrokers(options: SubscribeOptions, sessionTimeoutMs: number): string | undefined {
-  const { group, start, untilEnd } = options;
-  if (start instanceof Date) return "a Date as start";
-  if (untilEnd) return "untilEnd";
-  // Those brokers have no limit, which serves a program that asks for more time.
-  if (pollIntervalMs(options) < DEFAULT_TIMEOUTS.maxPollIntervalMs) return "a maxPollIntervalMs below the default";
-  return !group || sessionTimeoutMs === DEFAULT_TIMEOUTS.sessionTimeoutMs ? undefined : "sessionTimeoutMs";
-}

@@ -1,8 +1,8 @@
 import { type Connection, type Link, logService } from "./connection";
-import { LograftError } from "./errors";
+import { brokerTooOld, LograftError } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
-import { heartbeatIntervalMs, subscribeHeartbeat } from "./heartbeats";
+import { heartbeatIntervalMs } from "./heartbeats";
 import type { Reading } from "./reading";
 import type { QueuedStream } from "./stream";
 
@@ -17,6 +17,7 @@ export class SubscribeStream {
   readonly reading: Reading;
   /** Responses that came while a commit was awaited. */
   readonly #deferred: Response[] = [];
+  #hasStarted = false;
   #heartbeats?: NodeJS.Timeout;
 
   constructor(
@@ -35,7 +36,7 @@ export class SubscribeStream {
   start(start: SubscribeRequest["start"]): void {
     this.call.send({ start });
     if (this.options.hasGroup) return;
-    const beat = () => this.call.send(subscribeHeartbeat({ isBrokerNew: this.reading.isBrokerOld === false }));
+    const beat = () => this.call.send({});
     this.#heartbeats = setInterval(beat, heartbeatIntervalMs(this.connection.sessionTimeoutMs)).unref();
   }
 
@@ -44,10 +45,13 @@ export class SubscribeStream {
     return this.#deferred.length === 0 && this.call.isQuiet;
   }
 
-  /** The next response that is there. Throws if the stream has ended. */
+  /** The next response that is there. Throws if the stream has ended, or the broker is too old. */
   poll(): Response | undefined {
     const response = this.#deferred.shift() ?? this.call.poll();
     if (!response && this.call.hasEnded) throw new LograftError("UNAVAILABLE", `${this.link.address} ended the stream`);
+    if (!response) return undefined;
+    this.#hasStarted ||= response.started;
+    if (!this.#hasStarted) throw brokerTooOld(this.link.address);
     return response;
   }
 

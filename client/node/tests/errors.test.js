@@ -27,17 +27,9 @@ test("only the data prove that a stream wrote nothing", () => {
   assert.ok(!refusesStream(errorOf("full", statusTrailer("BUSY"))));
 });
 
-test("the limit is decoded from the messages of 0.5.0", () => {
-  const full = "reuse producers instead of creating new ones (limit max.producer.states)";
-  const advice =
-    "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream";
-  const written = "full (limit publish-streams); records without an answer may have been written";
-
-  assert.ok(refusesProducer(errorOf(full, statusTrailer("BUSY"))));
-  assert.ok(refusesProducer(errorOf(full + advice, statusTrailer("BUSY"))));
-  assert.ok(refusesStream(errorOf("full (limit publish-streams)", statusTrailer("BUSY"))));
-  assert.ok(!refusesStream(errorOf(written, statusTrailer("BUSY"))));
-  assert.equal(errorOf(full, statusTrailer("INTERNAL")).limit, "");
+test("only the data name the limit", () => {
+  assert.ok(refusesProducer(errorOf("full", statusTrailer("BUSY", { limit: "max.producer.states" }))));
+  assert.ok(!refusesProducer(errorOf("full (limit max.producer.states)", statusTrailer("BUSY"))));
 });
 
 test("a truncated trailer is ignored", () => {

@@ -98,14 +98,10 @@ test("records after a refusal take a new stream", async () => {
   await publisher.close();
 });
 
-test("a broker without batches gets single records", async () => {
-  const writesOne = ({ correlationId, sequence }, broker) =>
-    broker.answer({ correlationId, partition: 0, offset: sequence });
-  const connection = scriptedConnection((_, broker) => broker.die(status.UNIMPLEMENTED), writesOne);
+test("a broker without batches fails the records", async () => {
+  const connection = scriptedConnection((_, broker) => broker.die(status.UNIMPLEMENTED));
 
-  assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
-  assert.equal(connection.links[1].requests[0].producerName, connection.links[0].requests[0].producerName);
-  assert.deepEqual(connection.avoided, []);
+  for (const outcome of await offsets(connection, 2)) assert.match(outcome, /^UNSUPPORTED_VERSION/);
 });
 
 test("a full buffer refuses further records at once", async () => {

@@ -23,7 +23,7 @@ test("a stream is lost once it is silent and its broker answers no probe", async
 
   for (let beat = 0; beat < 20; beat++) {
     await pass(5);
-    watch.heard({ isHeartbeat: true });
+    watch.heard();
   }
   assert.deepEqual(losses, []);
   await pass(7);
@@ -33,7 +33,7 @@ test("a stream is lost once it is silent and its broker answers no probe", async
 
 test("a response during a probe that fails keeps the stream", async (context) => {
   const { watch, losses, pass } = watched(context, () => {
-    watch.heard({ isHeartbeat: false });
+    watch.heard();
     return failing("UNAVAILABLE")();
   });
 
@@ -43,12 +43,11 @@ test("a response during a probe that fails keeps the stream", async (context) =>
 });
 
 for (const [name, probe] of Object.entries({ accepts: async () => {}, refuses: failing("UNAUTHENTICATED") })) {
-  test(`if a broker ${name} the probes, a silent stream is lost only if its heartbeats were once answered`, async (context) => {
+  test(`if a broker ${name} the probes, a silent stream is lost after a minute`, async (context) => {
     const { watch, losses, pass } = watched(context, probe);
 
-    watch.heard({ isHeartbeat: false });
-    await pass(100);
-    watch.heard({ isHeartbeat: true });
+    await pass(30);
+    watch.heard();
     await pass(59);
     assert.deepEqual(losses, []);
     await pass(1);

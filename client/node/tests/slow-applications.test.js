@@ -22,14 +22,14 @@ const member = (connection, options) =>
   new Subscription(connection, ["orders"], { group: "billing", ...options }, () => {});
 
 /** A gRPC server that answers the start of each stream with a record. */
-async function served(context, started) {
+async function served(context) {
   const server = new Server();
   context.after(() => server.forceShutdown());
   const [headers, requests] = [[], []];
   const Subscribe = (call) => {
     headers.push(...call.metadata.get("lograft-heartbeats"));
     call.on("data", (request) =>
-      request.start ? call.write({ started, records: [{ topic: "orders" }] }) : requests.push(request),
+      request.start ? call.write({ started: true, records: [{ topic: "orders" }] }) : requests.push(request),
     );
   };
   const DescribeTopics = (_, answer) => answer(null, {});
@@ -56,7 +56,7 @@ function startedThreads(context) {
 }
 
 test("streams share one thread, which ends with the last of them", async (context) => {
-  const { connection, requests } = await served(context, true);
+  const { connection, requests } = await served(context);
   const threads = startedThreads(context);
   const links = [connection.open(), connection.open()];
   context.after(() => links.map((link) => link.close()));
@@ -74,35 +74,30 @@ test("streams share one thread, which ends with the last of them", async (contex
   await until(() => threads[0].threadId === -1);
 });
 
-for (const [started, heartbeat] of [
-  [true, undefined],
-  [false, "1"],
-]) {
-  test(`without a group, heartbeats need no thread and are not promised, with ${started ? "a new" : "an old"} broker`, async (context) => {
-    const { connection, headers, requests } = await served(context, started);
-    const threads = startedThreads(context);
-    for await (const _ of new Subscription(connection, ["orders"], {}, () => {})) {
-      await until(() => requests.length >= 5);
-      break;
-    }
-
-    assert.deepEqual([threads.length, headers, requests.at(-1).creditBytes?.toString()], [0, [], heartbeat]);
-  });
-
-  test(`heartbeats continue while a handler blocks the event loop, with ${started ? "a new" : "an old"} broker`, async (context) => {
-    const { connection, headers, requests } = await served(context, started);
-    const link = connection.open();
-    context.after(() => link.close());
-    const stream = link.streamWithHeartbeats(logService.Subscribe);
-    stream.send({ start: { topics: ["orders"] } });
-    while (!stream.poll()) await stream.changed(1_000);
-
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
-
+test("without a group, heartbeats need no thread and are not promised", async (context) => {
+  const { connection, headers, requests } = await served(context);
+  const threads = startedThreads(context);
+  for await (const _ of new Subscription(connection, ["orders"], {}, () => {})) {
     await until(() => requests.length >= 5);
-    assert.deepEqual([headers, requests.at(-1).creditBytes?.toString()], [["120"], heartbeat]);
-  });
-}
+    break;
+  }
+
+  assert.deepEqual([threads.length, headers, requests.at(-1).creditBytes], [0, [], undefined]);
+});
+
+test("heartbeats continue while a handler blocks the event loop", async (context) => {
+  const { connection, headers, requests } = await served(context);
+  const link = connection.open();
+  context.after(() => link.close());
+  const stream = link.streamWithHeartbeats(logService.Subscribe);
+  stream.send({ start: { topics: ["orders"] } });
+  while (!stream.poll()) await stream.changed(1_000);
+
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+
+  await until(() => requests.length >= 5);
+  assert.deepEqual([headers, requests.at(-1).creditBytes], [["120"], undefined]);
+});
 
 test("a member sends its poll interval, and leaves the release timeout to it", async () => {
   const connection = scriptedConnection(backlog(1));
@@ -112,30 +107,10 @@ test("a member sends its poll interval, and leaves the release timeout to it", a
   assert.deepEqual([maxPollIntervalMs, releaseTimeoutMs], [300_000, 0]);
 });
 
-test("an old broker gets a release timeout of 30 seconds", async () => {
-  const connection = scriptedConnection(backlog(1, false), backlog(1, false));
-  for await (const _ of member(connection)) break;
+test("a broker that does not report the start is too old", async () => {
+  const batches = member(scriptedConnection(backlog(1, false))).batches();
 
-  assert.equal(connection.links[1].requests[0].start.releaseTimeoutMs, 30_000);
-  assert.deepEqual(connection.warnings, []);
-});
-
-test("an old broker never ignores an option", async () => {
-  for (const options of [{ untilEnd: true }, { start: new Date(5) }, { maxPollIntervalMs: 5_000 }]) {
-    await assert.rejects(
-      member(scriptedConnection(backlog(1, false)), options)
-        .batches()
-        .next(),
-      { code: "UNSUPPORTED_VERSION" },
-    );
-  }
-});
-
-test("an old broker, which has no limit, satisfies a long poll interval", async () => {
-  for (const maxPollIntervalMs of [300_000, 900_000]) {
-    for await (const _ of member(scriptedConnection(backlog(1, false), backlog(1, false)), { maxPollIntervalMs }))
-      break;
-  }
+  await assert.rejects(batches.next(), { code: "UNSUPPORTED_VERSION", message: /needs brokers of Lograft 0.8.0/ });
 });
 
 test("the default poll interval grows after a single record that outlasted it", async (context) => {

@@ -210,20 +210,19 @@ test("transform throws if the next stream misses a topic too", async () => {
   await assert.rejects(transform("UNKNOWN_TOPIC", "UNKNOWN_TOPIC"), /UNKNOWN_TOPIC/);
 });
 
-/** Reads without a group, reconnects to a topic with this description, and returns the new stream's positions. */
+/** Reads without a group, reconnects to a topic with this description, and returns the new stream's start. */
 async function resumedAfter(topic) {
   const connection = scriptedConnection(diesAtTheCredit, sends(records([2])));
   connection.links[1].call = async () => ({ topics: [topic] });
   const alone = new Subscription(connection, ["orders"], { start: "latest" }, () => {});
   for await (const { offset } of alone) if (offset === 2) alone.stop();
-  return connection.links[1].requests[0].start.positions;
+  return connection.links[1].requests[0].start;
 }
 
-test("without a group, a position is not used in a recreated topic", async () => {
-  await assert.rejects(
-    resumedAfter({ ...described("orders", 1), topicId: Buffer.from("another") }),
-    /UNKNOWN_TOPIC.*recreated/,
-  );
+test("without a group, the broker is told the first id of a recreated topic", async () => {
+  const { topicIds } = await resumedAfter({ ...described("orders", 1), topicId: Buffer.from("another") });
+
+  assert.deepEqual(topicIds, { orders: Buffer.from("orders") });
 });
 
 test("without a group, the next stream names the first id of a topic that was missing meanwhile", async () => {
@@ -238,5 +237,5 @@ test("without a group, the next stream names the first id of a topic that was mi
 });
 
 test("without a group, a partition that was added between two streams is read from its start", async () => {
-  assert.deepEqual(await resumedAfter(described("orders", 2)), [{ ...at(0), partition: 1 }, at(2)]);
+  assert.deepEqual((await resumedAfter(described("orders", 2))).positions, [{ ...at(0), partition: 1 }, at(2)]);
 });

@@ -20,7 +20,7 @@ from ._descriptions import (
     QueuePartition,
     TopicDescription,
 )
-from ._errors import LograftError, of_failure
+from ._errors import LograftError, broker_too_old, of_failure
 from ._records import Partition
 from .v1 import admin_pb2, group_pb2, metadata_pb2, queue_pb2
 
@@ -350,11 +350,8 @@ def _create_queue(link: Link, request: queue_pb2.CreateQueueRequest) -> bool:
     if checked.existed:
         return False
     _topics(link, request.topics)
-    dead_letters = request.settings.get(_DEAD_LETTER_TOPIC, request.default_settings[_DEAD_LETTER_TOPIC])
-    if dead_letters and not checked.prepares_dead_letter_topic:
-        raise LograftError(
-            "UNSUPPORTED_VERSION", "brokers of 0.3.0 do not create the dead-letter topic; use `lograft queue create`"
-        )
+    if not checked.prepares_dead_letter_topic:
+        raise broker_too_old(link.address)
     request.validate_only = False
     return not coordinator.call("QueueService/CreateQueue", request, queue_pb2.CreateQueueResponse).existed
 

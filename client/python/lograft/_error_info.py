@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from itertools import islice
 
 _VARINT, _LENGTH_DELIMITED = 0, 2
-
-# This must not match a message that goes on to say that records may have been written.
-_LEGACY_LIMIT = re.compile(r" \(limit ([a-z.-]+)\)(?:; all records of \S+ from sequence \d+ on have failed: [a-z ]+)?$")
 
 
 def read_error_info(status: bytes) -> tuple[str, dict[str, str]] | None:
@@ -19,12 +15,6 @@ def read_error_info(status: bytes) -> tuple[str, dict[str, str]] | None:
             if _text(info, 2) == "lograft.io":  # ErrorInfo has reason = 1, domain = 2 and metadata = 3.
                 return _text(info, 1), {_text(entry, 1): _text(entry, 2) for entry in _fields(info, 3)}
     return None
-
-
-def legacy_limit(code: str, message: str) -> str:
-    """Returns the limit that a broker up to 0.5.0 names only in its message, or an empty string."""
-    match = _LEGACY_LIMIT.search(message) if code == "BUSY" else None
-    return match.group(1) if match else ""
 
 
 def _text(encoded: bytes, number: int) -> str:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import grpc
 
-from ._error_info import legacy_limit, read_error_info
+from ._error_info import read_error_info
 from .v1 import common_pb2
 
 _PREFIX = "ERROR_CODE_"
@@ -90,8 +90,12 @@ def of_call(error: grpc.RpcError, address: str) -> LograftError:
     return _with_advice(code.removeprefix(_PREFIX), failure)
 
 
+def broker_too_old(address: str) -> LograftError:
+    """For a broker whose response shows that it has ignored a part of the request."""
+    return LograftError("UNSUPPORTED_VERSION", f"this package needs brokers of Lograft 0.8.0 or later, and {address} is older")
+
+
 def _with_advice(code: str, failure: common_pb2.Failure) -> LograftError:
     advice = _ADVICE.get(failure.remedy)
     message = failure.message if advice is None else (failure.reason or failure.message) + advice
-    limit = failure.limit or legacy_limit(code, failure.message)
-    return LograftError(code, message, remedy=failure.remedy, limit=limit, details=failure.details)
+    return LograftError(code, message, remedy=failure.remedy, limit=failure.limit, details=failure.details)

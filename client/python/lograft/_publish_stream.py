@@ -4,14 +4,13 @@ import queue
 import threading
 from collections.abc import Callable, Iterator
 
-from ._batch import BATCH_RECORDS, BatchRequest
+from ._batch import BatchRequest
 from ._connection import Link
 from ._errors import LograftError, refuses_stream
 from .v1 import log_service_pb2 as log
 from .v1 import metadata_pb2
 
 Event = log.PublishBatchResponse | metadata_pb2.DescribeTopicsResponse | LograftError
-Call = Callable[[Link, Iterator[BatchRequest]], Iterator[log.PublishBatchResponse]]
 
 _LOOKUP_TIMEOUT = 20.0
 
@@ -19,7 +18,7 @@ _LOOKUP_TIMEOUT = 20.0
 class PublishStream:
     """Owns its link. For the publisher's thread, which `wake` tells of new events."""
 
-    def __init__(self, link: Link, call: Call, producer_name: str, wake: Callable[[], None]) -> None:
+    def __init__(self, link: Link, producer_name: str, wake: Callable[[], None]) -> None:
         self.link = link
         self.was_refused = False
         """True if the broker did not admit the stream, so that it has written nothing."""
@@ -27,7 +26,6 @@ class PublishStream:
         self.is_spent = False
         """After a failure the stream may refuse that partition for good, so further records take a new one."""
         self.to_retry: LograftError | None = None
-        self._call = call
         self._unsent_name = producer_name
         self._wake = wake
         self._requests: queue.SimpleQueue[BatchRequest | None] = queue.SimpleQueue()
@@ -67,7 +65,8 @@ class PublishStream:
     def _receive(self) -> None:
         is_answered = False
         try:
-            for response in self._call(self.link, iter(self._requests.get, None)):
+            batches = iter(self._requests.get, None)
+            for response in self.link.stream("LogService/PublishBatch", batches, log.PublishBatchResponse):
                 is_answered = True
                 self._post(response)
         except LograftError as error:
@@ -89,26 +88,3 @@ class PublishStream:
     def _post(self, event: Event) -> None:
         self._events.put(event)
         self._wake()
-
-
-def in_batches(link: Link, batches: Iterator[BatchRequest]) -> Iterator[log.PublishBatchResponse]:
-    return link.stream("LogService/PublishBatch", batches, log.PublishBatchResponse)
-
-
-def one_by_one(link: Link, batches: Iterator[BatchRequest]) -> Iterator[log.PublishBatchResponse]:
-    """For a broker of version 0.3.0 or older."""
-    requests = (
-        log.PublishRequest(
-            correlation_id=batch.correlation_id * BATCH_RECORDS + index,
-            topic=each.topic,
-            partition=each.partition,
-            record=each.record,
-            producer_name=batch.producer_name if index == 0 else "",
-            sequence=batch.first_sequence + index,
-        )
-        for batch in batches
-        for index, each in enumerate(batch.records)
-    )
-    for result in link.stream("LogService/Publish", requests, log.PublishResponse):
-        batch_id, result.correlation_id = divmod(result.correlation_id, BATCH_RECORDS)
-        yield log.PublishBatchResponse(correlation_id=batch_id, results=[result], failed_count=int(result.HasField("failure")))

@@ -16,7 +16,7 @@ from ._handler_sends import TRACKERS, observe_failures, track
 from ._named_outbox import NamedOutbox
 from ._outbox import Outbox
 from ._promise import Promise
-from ._publish_stream import Call, PublishStream, in_batches, one_by_one
+from ._publish_stream import PublishStream
 from ._queued import Queued
 from ._records import encode_place
 from .v1 import log_service_pb2 as log
@@ -75,7 +75,6 @@ class Publisher:
         # The rest belongs to the thread.
         self._waiters: list[Waiter] = []
         self._stream: PublishStream | None = None
-        self._call: Call = in_batches
         self._retries = Retries()
         self._cause: LograftError | None = None
         self._heard_at = self._reopen_at = self._tick_at = self._log_at = 0.0
@@ -264,7 +263,7 @@ class Publisher:
     def _send(self, now: float) -> None:
         if not self._outbox.count or now < self._reopen_at:
             return
-        stream = self._stream = self._stream or PublishStream(self._connection.open(), self._call, self._name, self._wake)
+        stream = self._stream = self._stream or PublishStream(self._connection.open(), self._name, self._wake)
         if self._outbox.is_drained:
             self._heard_at = now
         if not stream.is_describing and (topics := self._outbox.topics_to_describe(now)):
@@ -277,10 +276,7 @@ class Publisher:
         if self._stream and error.retriable:
             self._connection.avoid(self._stream.link)
         self._disconnect()
-        if error.code == "UNSUPPORTED_VERSION" and self._call is in_batches:
-            self._call = one_by_one
-        elif self._retries.allows(error):
-            self._call = in_batches  # The next broker may be newer.
+        if self._retries.allows(error):
             self._cause = error
             self._reopen_at = now + self._retries.pause("publishing", error)
         else:

@@ -106,8 +106,7 @@ class Reading:
     def on_response(self, response: log.SubscribeResponse) -> None:
         """Must not be called while the application handles a record, because it may release that partition."""
         if response.records:
-            credit = response.credit_used or response.ByteSize()  # Older brokers do not say it.
-            self._deliveries.append(_Delivery(deque(response.records), credit, response.membership))
+            self._deliveries.append(_Delivery(deque(response.records), response.credit_used, response.membership))
             self._drop_records(self._seeks)
             self._rewind_paused()
         if response.revoked or response.lost:

@@ -26,11 +26,11 @@ class QueuedStream(Generic[Response]):
         link: Link,
         method: str,
         response: type[Response],
-        heartbeat: Callable[[Response | None], Message],
+        heartbeat: Message,
         on_failure: Callable[[LograftError], None] = lambda error: None,
     ) -> None:
         """
-        :param heartbeat: makes a heartbeat, given the first response if that has come.
+        :param heartbeat: the empty request of the method.
         :param on_failure: is called on another thread as soon as the stream fails.
         """
         self.link = link
@@ -75,7 +75,7 @@ class QueuedStream(Generic[Response]):
         self.finish()
         self.link.close()
 
-    def _with_heartbeats(self, heartbeat: Callable[[Response | None], Message]) -> Iterator[Message]:
+    def _with_heartbeats(self, heartbeat: Message) -> Iterator[Message]:
         """Heartbeats also go out between other requests, because a proxy needs to see the broker's answers to them."""
         interval = heartbeat_interval(self.link.session_timeout)
         request = self._requests.get()
@@ -88,7 +88,7 @@ class QueuedStream(Generic[Response]):
                     continue
             except queue.Empty:
                 pass
-            request, due = heartbeat(self.first_response), time.monotonic() + interval
+            request, due = heartbeat, time.monotonic() + interval
 
     def _collect(self, responses: Iterator[Response], on_failure: Callable[[LograftError], None]) -> None:
         try:

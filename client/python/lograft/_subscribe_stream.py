@@ -19,12 +19,7 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
 
     def __init__(self, link: Link, on_failure: Callable[[LograftError], None]) -> None:
         self._deferred: deque[log.SubscribeResponse] = deque()
-        super().__init__(link, "LogService/Subscribe", log.SubscribeResponse, _heartbeat, on_failure)
-
-    @property
-    def is_old(self) -> bool:
-        """True if the broker is known to be of version 0.6.0 or older."""
-        return self.first_response is not None and not self.first_response.started
+        super().__init__(link, "LogService/Subscribe", log.SubscribeResponse, log.SubscribeRequest(), on_failure)
 
     def is_quiet(self) -> bool:
         """True if the stream is open, and no response waits."""
@@ -34,8 +29,7 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
         return self._deferred.popleft() if self._deferred else self.receive(timeout)
 
     def show_progress(self) -> None:
-        if self.first_response is not None and self.first_response.started:
-            self.send(log.SubscribeRequest(credit_bytes=0))
+        self.send(log.SubscribeRequest(credit_bytes=0))
 
     def await_commits(self, reading: Reading, timeout: float = _ANSWER_TIMEOUT) -> None:
         """Commits what was handled, and raises LograftError if that fails."""
@@ -66,8 +60,3 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
                 response.ClearField("committed")
                 self._deferred.append(response)
                 reading.on_response(committed)
-
-
-def _heartbeat(first: log.SubscribeResponse | None) -> log.SubscribeRequest:
-    """Brokers up to version 0.6.0 refuse an empty request, so they get a byte of credit instead."""
-    return log.SubscribeRequest() if first is not None and first.started else log.SubscribeRequest(credit_bytes=1)

@@ -14,7 +14,7 @@ from typing import Any, TypeVar, overload
 from . import _process
 from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
-from ._errors import LograftError
+from ._errors import LograftError, broker_too_old
 from ._handler_sends import SendTracker
 from ._handling import CALLED_BY, Handling
 from ._reading import FENCED, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
@@ -32,8 +32,6 @@ _T = TypeVar("_T")
 
 _CLOSE_TIMEOUT = 10.0
 _ASSIGNMENT_TIMEOUT = 30.0
-# Brokers up to version 0.6.0 have no poll interval, and their own release timeout is only 5 seconds.
-_OLD_RELEASE_TIMEOUT_MS = 30_000
 POLLED_AFTER_END = "the subscription has ended; check has_ended before you poll"
 
 
@@ -85,7 +83,6 @@ class Subscription:
         """True from the start of an iteration or a transformation to its end."""
         self._is_inside = False
         """True while the owner is in a call of this class, which a callback or a signal handler may interrupt."""
-        self._expects_old_broker = False
         self._has_looped = self._has_handler = False
         self._is_stopped = False
         self._is_end_polled = False
@@ -437,8 +434,8 @@ class Subscription:
         try:
             stream = self._stream or self._connect()
             while response := stream.next_response(wait):
-                if response is stream.first_response and not self._accepts_broker(stream):
-                    return self._disconnect()
+                if response is stream.first_response and self._start.report_start and not response.started:
+                    raise broker_too_old(stream.link.address)
                 self._retries.succeeded()
                 self._reading.on_response(response)
                 wait = 0.0
@@ -455,13 +452,10 @@ class Subscription:
         has_group, previous = self._has_group, self._reading
         if not has_group:
             self._update_start_positions(stream.link)
-        if not self._expects_old_broker and self._pace.extend():
+        if self._pace.extend():
             self._start.max_poll_interval_ms = round(self._pace.interval * 1000)
             LOG.warning("a single record took too long, so max_poll_interval is now %g s", self._pace.interval)
-        request = log.SubscribeRequest(start=self._start)
-        if has_group and self._expects_old_broker and not self._start.release_timeout_ms:
-            request.start.release_timeout_ms = _OLD_RELEASE_TIMEOUT_MS
-        stream.send(request)
+        stream.send(log.SubscribeRequest(start=self._start))
         credit = GrowingCredit() if self._grows else None
         self._reading = Reading(stream.send, has_group, credit, self._callbacks, commits_start=self._start.resolve_positions)
         if not has_group:
@@ -481,21 +475,6 @@ class Subscription:
         del self._start.positions[:]
         self._start.positions.extend(to_positions(added | resumed))
         self._start.topic_ids.update(self._changes.first_ids())
-
-    def _accepts_broker(self, stream: SubscribeStream) -> bool:
-        """Returns False if an old broker needs another start message. Raises LograftError if it would ignore an option."""
-        was_expected, self._expects_old_broker = self._expects_old_broker, stream.is_old
-        if not stream.is_old or not self._start.report_start:
-            return True
-        for name, is_used in (
-            ("until_end", self._start.until_end),
-            ("a start time", self._start.HasField("start_time_ms")),
-            ("max_poll_interval", self._pace.interval < DEFAULT_TIMEOUTS["max_poll_interval"]),
-            ("session_timeout", stream.link.session_timeout != DEFAULT_TIMEOUTS["session_timeout"]),
-        ):
-            if is_used:
-                raise _unsupported(name, stream)
-        return was_expected or not self._has_group or self._start.release_timeout_ms > 0
 
     def _on_failure(self, error: LograftError) -> None:
         """Reports at once what the owner would notice only when its handler returns."""
@@ -520,8 +499,6 @@ class Subscription:
         """Checks the partitions of a call. Without a group they are assigned at once, so the call may precede the loop."""
         if not self._has_group and not self._is_inside:
             self._await_assignment()
-        if self._stream is not None and self._stream.is_old:
-            raise _unsupported(call, self._stream)
         chosen = set(self._reading.assigned if partitions is None else partitions)
         if others := chosen - self._reading.assigned:
             raise ValueError(f"{call} needs assigned partitions, and {sorted(others)} are not; see assignment() and on_assign")
@@ -582,7 +559,3 @@ def id_and_function(transactional_id: Any, function: Any) -> tuple[str | None, A
 def _check_count(max_records: int) -> None:
     if max_records < 1:
         raise ValueError(f"max_records {max_records} is below 1")
-
-
-def _unsupported(feature: str, stream: SubscribeStream) -> LograftError:
-    return LograftError("UNSUPPORTED_VERSION", f"{feature} needs brokers of version 0.7.0, and {stream.link.address} is older")

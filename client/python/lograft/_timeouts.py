@@ -10,7 +10,7 @@ DEFAULT_TIMEOUTS: Mapping[str, float] = MappingProxyType({"session_timeout": 30.
 POLL_INTERVAL_MAX = 86_400
 """The longest that a broker accepts."""
 
-# Proxies end a stream after a minute of silence, and brokers up to version 0.6.0 after 30 seconds.
+# Proxies end a stream after a minute of silence.
 _HEARTBEAT_SECONDS_MAX = 5.0
 
 

@@ -73,7 +73,7 @@ class Worker:
     def _use_one_stream(self, handling: Handling, pool: ThreadPool, concurrency: int) -> None:
         stream = None
         try:
-            stream = QueuedStream(self._connection.open(), "LogService/Work", log.WorkResponse, lambda _: log.WorkRequest())
+            stream = QueuedStream(self._connection.open(), "LogService/Work", log.WorkResponse, log.WorkRequest())
             self._serve(stream, handling, pool, concurrency)
         except LograftError as error:
             if not self._retries.allows(error):

@@ -36,16 +36,9 @@ class ErrorsTest(unittest.TestCase):
         self.assertFalse(refuses_stream(error_of("full", status("BUSY", limit="publish-streams", may_be_written="true"))))
         self.assertFalse(refuses_stream(error_of("full", status("BUSY"))))
 
-    def test_the_limit_is_decoded_from_the_messages_of_0_5_0(self):
-        full = "reuse producers instead of creating new ones (limit max.producer.states)"
-        advice = "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream"
-        written = "full (limit publish-streams); records without an answer may have been written"
-
-        self.assertTrue(refuses_producer(error_of(full, status("BUSY"))))
-        self.assertTrue(refuses_producer(error_of(full + advice, status("BUSY"))))
-        self.assertTrue(refuses_stream(error_of("full (limit publish-streams)", status("BUSY"))))
-        self.assertFalse(refuses_stream(error_of(written, status("BUSY"))))
-        self.assertEqual(error_of(full, status("INTERNAL")).limit, "")
+    def test_only_the_data_name_the_limit(self):
+        self.assertTrue(refuses_producer(error_of("full", status("BUSY", limit="max.producer.states"))))
+        self.assertFalse(refuses_producer(error_of("full (limit max.producer.states)", status("BUSY"))))
 
     def test_a_truncated_trailer_is_ignored(self):
         whole = status("BUSY", limit="open-calls")

@@ -127,23 +127,9 @@ class LivenessTest(SubscribingTest):
             pace.on_handled(count, seconds)
             self.assertEqual((pace.extend(), pace.interval), (interval > 300, interval))
 
-    def test_an_old_broker_is_accepted_with_a_longer_interval(self):
-        self.assertTrue(self.subscribe(serves(ASSIGNED), serves(ASSIGNED, records(0)), max_poll_interval=900).poll(WAIT))
-
-    def test_an_old_broker_gets_a_release_timeout_and_no_request_that_it_refuses(self):
-        orders = self.subscribe(serves(ASSIGNED), serves(ASSIGNED, records(0)))
-        for _ in orders:
-            for call in orders.pause, orders.seek_to_end:
-                self.assertRaisesRegex(LograftError, "UNSUPPORTED_VERSION", call)
-            orders.stop()
-
-        self.assertEqual(self.sent("start", link=1)[0].release_timeout_ms, 30_000)
-        self.assertNotIn(0, self.sent("credit_bytes", link=1))
-
-    def test_an_old_broker_does_not_silently_ignore_an_option(self):
-        for options in {"until_end": True}, {"max_poll_interval": 10}, {"session_timeout": 10}:
-            with self.assertRaisesRegex(LograftError, f"UNSUPPORTED_VERSION: {next(iter(options))}"):
-                list(self.subscribe(serves(ASSIGNED), **options))
+    def test_a_broker_that_does_not_report_the_start_is_too_old(self):
+        with self.assertRaisesRegex(LograftError, "UNSUPPORTED_VERSION: this package needs brokers of Lograft 0.8.0"):
+            list(self.subscribe(serves(ASSIGNED, records(0))))
 
     def test_free_threads_take_records_while_a_job_of_a_broken_stream_runs(self):
         has_begun, may_end, waits = threading.Event(), threading.Event(), []

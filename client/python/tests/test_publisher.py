@@ -97,22 +97,15 @@ class PublisherTest(unittest.TestCase):
         self.assertEqual(sent(connection.links[1]), [(4, 1)])
         self.publisher.flush()
 
-    def test_a_broker_without_batches_gets_single_records(self):
+    def test_a_broker_without_batches_fails_the_records(self):
         def knows_no_batches(requests):
             next(requests)
             raise LograftError("UNSUPPORTED_VERSION", "Method not found")
 
-        def writes_each(requests):
-            for request in requests:
-                yield log.PublishResponse(correlation_id=request.correlation_id, offset=request.sequence)
+        results = self.publish(ScriptedConnection(knows_no_batches), 2)
 
-        connection = ScriptedConnection(knows_no_batches, writes_each)
-
-        self.assertEqual([each.result().offset for each in self.publish(connection, 3)], [1, 2, 3])
-        first, second = connection.links
-        self.assertEqual(second.requests[0].producer_name, first.requests[0].producer_name)
-        self.assertTrue(second.requests[0].HasField("partition"))
-        self.assertEqual(connection.avoided, [])
+        self.assertEqual([each.exception().code for each in results], ["UNSUPPORTED_VERSION"] * 2)
+        self.assertRaisesRegex(LograftError, "UNSUPPORTED_VERSION", self.publisher.close)
 
     def test_a_record_that_runs_out_of_time_may_be_written(self):
         def dies(requests):

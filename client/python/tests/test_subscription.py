@@ -220,20 +220,22 @@ class SubscriptionTest(unittest.TestCase):
         self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC", self.transform, "UNKNOWN_TOPIC", "UNKNOWN_TOPIC")
 
     def resumed_after(self, topic):
-        """Reads without a group, reconnects to a topic with this description, and returns the new stream's positions."""
+        """Reads without a group, reconnects to a topic with this description, and returns the new stream's start."""
         connection = ScriptedConnection(dies_at_the_credit, sends(records(2)))
         connection.links[1].call = lambda method, request, response, timeout: response(topics=[topic])
         alone = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"], offset_reset="OFFSET_RESET_LATEST"))
         for record in alone:
             if record.offset == 2:
                 alone.stop()
-        return {(each.partition, each.offset) for each in connection.links[1].requests[0].start.positions}
+        return connection.links[1].requests[0].start
 
-    def test_without_a_group_a_position_is_not_used_in_a_recreated_topic(self):
+    def test_without_a_group_the_broker_is_told_the_first_id_of_a_recreated_topic(self):
         recreated = described("orders", 1)
         recreated.topic_id = b"another"
 
-        self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC.*recreated", self.resumed_after, recreated)
+        self.assertEqual(dict(self.resumed_after(recreated).topic_ids), {"orders": described("orders", 1).topic_id})
 
     def test_without_a_group_a_partition_that_was_added_between_two_streams_is_read_from_its_start(self):
-        self.assertEqual(self.resumed_after(described("orders", 1, 1)), {(0, 2), (1, 0)})
+        positions = self.resumed_after(described("orders", 1, 1)).positions
+
+        self.assertEqual({(each.partition, each.offset) for each in positions}, {(0, 2), (1, 0)})

@@ -35,8 +35,6 @@ final class MessageParsingTest {
 
     /** The files that match, each with the text that it works on. */
     private static final Map<String, String> ALLOWED = Map.ofEntries(
-            Map.entry("_error_info.py", "brokers up to 0.5.0"),
-            Map.entry("error-info.ts", "brokers up to 0.5.0"),
             Map.entry("CheckRemoteStorageCommand.java", "a prefix that it must not print twice"),
             Map.entry("GrpcInboundRequestLimiter.java", "characters that cannot be shown"),
             Map.entry("BrokerMain.java", "characters that cannot be shown"),
