@@ -4,14 +4,12 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
-import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.DescribeAccessRequest;
 import io.lograft.proto.v1.DescribeSecurityRequest;
 import io.lograft.proto.v1.ExplainAccessRequest;
 import io.lograft.proto.v1.ExplainAccessResponse;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.wire.AccessItems;
-import io.lograft.wire.LegacyBrokerMessages;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -156,7 +154,8 @@ public final class Access {
 
     /** Returns whether the user is among {@code super.users}, and not blocked. */
     public boolean isSuperUser(String user) {
-        return explainAccess(user, List.of(), Operation.ALTER, Resource.CLUSTER, "").getSuperUser();
+        return explainAccess(user, List.of(), Operation.ALTER, Resource.CLUSTER, "")
+                .getSuperUser();
     }
 
     private ExplainAccessResponse explainAccess(

@@ -1,14 +1,14 @@
 package io.lograft.client;
 
-import io.lograft.proto.v1.DescribeClusterResponse;
-import io.lograft.proto.v1.DescribeClusterRequest;
-import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
+import io.lograft.proto.v1.DescribeClusterRequest;
+import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.MetadataServiceGrpc;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -21,7 +21,6 @@ import java.util.function.LongFunction;
 final class AdminCalls {
     /** The metadata version of Lograft 0.8.0. */
     private static final int OLDEST_METADATA_VERSION = 10;
-
 
     private final Session session;
     private final long timeoutMs;
@@ -41,8 +40,8 @@ final class AdminCalls {
      * an older broker would ignore a part. Such a broker refuses a method that it lacks by itself.
      */
     void requireSupportedCluster() {
-        requireSupported(
-                callAndWait(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()));
+        requireSupported(callAndWait(
+                MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()));
     }
 
     /** Throws with UNSUPPORTED_VERSION if this cluster is older than the SDK supports. */

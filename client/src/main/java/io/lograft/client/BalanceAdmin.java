@@ -25,8 +25,8 @@ import java.util.function.Function;
  * balance.status().moves().forEach(move -> System.out.println(move.partition() + ": " + move.why()));
  * }</pre>
  *
- * <p>A command returns once it is stored, and the controller then carries it out. Commands may be repeated, and need
- * metadata version 6. A throttle limits the bytes per second that each leader sends to new replicas. With a throttle of
+ * <p>A command returns once it is stored, and the controller then carries it out. Commands may be repeated.
+ * A throttle limits the bytes per second that each leader sends to new replicas. With a throttle of
  * 0, the brokers' {@code balance.copy.bytes.per.second} applies.
  *
  * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.

@@ -114,7 +114,7 @@ public record ClusterDescription(
     public record Examples(List<String> underReplicated, List<String> offline, List<String> belowMinimum) {}
 
     /**
-     * Problems that make a cluster unhealthy although its brokers are live. Brokers before 0.3.0 report none.
+     * Problems that make a cluster unhealthy although its brokers are live.
      *
      * <pre>{@code
      * boolean lacksVoters = cluster.voters().size() < cluster.gaps().wantedVoterCount();

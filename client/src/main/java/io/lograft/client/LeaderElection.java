@@ -15,8 +15,7 @@ import java.util.Optional;
  *
  * @param leader id of the broker that leads now, -1 for none
  * @param refusal why the election was not held; empty where it was
- * @param isClean the election was held, and is known to have given up no committed record. Brokers before 0.7.0 do not
- *     tell
+ * @param isClean the election was held, and is known to have given up no committed record
  */
 public record LeaderElection(
         int partition, int leader, int leaderEpoch, Optional<LograftException> refusal, boolean isClean) {

@@ -25,7 +25,7 @@ public sealed class LograftException extends RuntimeException permits Transactio
     private final ErrorCode code;
     private final String reason;
 
-    /** Null after deserialization. It is transient because releases up to 0.5.0 could not read it. */
+    /** Null after deserialization. */
     private final transient Failure failure;
 
     public LograftException(ErrorCode code, String message) {

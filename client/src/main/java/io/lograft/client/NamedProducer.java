@@ -24,8 +24,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Sequences start at 1 or higher and must increase; gaps are allowed. A resent record must have the same topic,
  * partition, key and order as before. Adding partitions remaps keys, so do that only when nothing needs to be resent.
- * One batch per partition is in flight at a time. Before metadata version 2 a gap ends a batch, so for throughput in
- * such a cluster, number the records consecutively instead of by byte position.
+ * One batch per partition is in flight at a time.
  *
  * <p>If a record fails, all later records of its partition fail too, or of its topic if that was not found. Close the
  * producer, and resend with a new one from the lowest failed sequence. Later records continue only after an error in

@@ -1,16 +1,16 @@
 package io.lograft.client;
 
-import io.lograft.proto.v1.DiagnosticsServiceGrpc;
-import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
 import io.lograft.proto.v1.AlterBrokerSettingsResponse;
 import io.lograft.proto.v1.DescribeHealthRequest;
+import io.lograft.proto.v1.DescribeHealthResponse;
 import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.GiveUpRangeRequest;
 import io.lograft.proto.v1.HistoryServiceGrpc;
 import io.lograft.proto.v1.LeaderLoad;
@@ -55,7 +55,7 @@ public final class Operations {
      * Size of the leader's log, and rates per second over about the last 15 seconds.
      *
      * @param offsetCount from the log start to the high watermark. Compaction and transactions leave some offsets without
-     *     a record. -1 from a broker before 0.4.0
+     *     a record
      */
     public record Load(
             long sizeBytes,
@@ -233,7 +233,7 @@ public final class Operations {
     }
 
     /**
-     * Describes the processes of the brokers that respond in time, except those before 0.4.0. Empty if you may not
+     * Describes the processes of the brokers that respond in time. Empty if you may not
      * describe the cluster.
      */
     public List<RunningBroker> runningBrokers() {
@@ -335,8 +335,7 @@ public final class Operations {
     }
 
     /**
-     * Returns the own settings of these topics, and what topics inherit at each broker. Brokers up to version 0.7.0
-     * refuse it with {@code UNSUPPORTED_VERSION}.
+     * Returns the own settings of these topics, and what topics inherit at each broker.
      */
     public TopicSettingsDescription describeTopicSettings(Collection<String> topics) {
         return new TopicSettingsCalls(calls).describe(List.copyOf(topics));

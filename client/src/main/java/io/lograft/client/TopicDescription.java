@@ -57,7 +57,7 @@ public record TopicDescription(
      * @param log empty where the leader did not answer, or was not asked
      * @param reassignment empty where the replicas stay as they are
      * @param replicaStates of the replicas whose brokers answered, by their ids; empty where they were not asked
-     * @param waitReason what the election or the ISR waits for; empty if neither waits, or the broker is older than 0.8.0
+     * @param waitReason what the election or the ISR waits for; empty if neither waits
      * @param missingLogs the replicas whose brokers have not found their logs, which count again if they return
      * @param isUncleanEpochLossless true if the last unclean epoch stems from a restore that lost nothing
      */

@@ -1,10 +1,7 @@
 package io.lograft.client.queue;
 
 import com.google.protobuf.ByteString;
-import io.lograft.client.Admin;
-import io.lograft.client.Consumer;
 import io.lograft.client.LograftException;
-import io.lograft.client.NewTopic;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
@@ -24,16 +21,13 @@ import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.ResetQueueRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Admin API that creates, describes, resets, redrives and deletes queues.
@@ -80,12 +74,7 @@ public final class Queues {
      *
      * @param clusterCheck throws if the cluster is older than the SDK supports
      */
-    public Queues(
-            Session session,
-            QueueTopics topicAdmin,
-            Groups groups,
-            Runnable clusterCheck,
-            Duration timeout) {
+    public Queues(Session session, QueueTopics topicAdmin, Groups groups, Runnable clusterCheck, Duration timeout) {
         this.topicAdmin = topicAdmin;
         this.groups = groups;
         this.clusterCheck = clusterCheck;

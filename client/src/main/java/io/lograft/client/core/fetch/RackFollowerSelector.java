@@ -5,7 +5,7 @@ import io.lograft.model.Backoff;
 /**
  * Decides whether a consumer fetches from the follower in its rack or from the leader. After a failure at the follower,
  * the consumer uses the leader for an exponentially growing time. The failure may be permanent, because the follower
- * may run an older version, or have {@code replica.selector=leader}.
+ * may have {@code replica.selector=leader}.
  *
  * <p>Owned by: client loop.
  */

@@ -19,7 +19,7 @@ import java.util.Map;
  * thread that sends.
  */
 public final class NamedProducerFailureTracker {
-    /** Ends the message of a stop. The packages for Python and Node.js up to 0.5.0 look for these very words. */
+    /** Ends the message of a stop. */
     public static final String ADVICE = "send them again with another producer or stream";
 
     private static final String SCOPE = "scope";
