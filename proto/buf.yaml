@@ -15,3 +15,9 @@ breaking:
   # The strictest set: neither old bytes, nor JSON, nor the source of programs that use generated code may break.
   use:
     - FILE
+    - FIELD_NO_DELETE_UNLESS_NAME_RESERVED
+    - FIELD_NO_DELETE_UNLESS_NUMBER_RESERVED
+  ignore_only:
+    # older_brokers is reserved. It was empty in each cluster that can be upgraded without a stop.
+    FIELD_NO_DELETE:
+      - src/main/proto/lograft/v1/diagnostics.proto
