@@ -33,12 +33,7 @@ public final class Access {
      * @param roles the user's roles, each as "NAME" or "NAME (through Group:GROUP)"
      */
     public record Explanation(
-            boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses, List<String> roles) {
-        /** Creates the explanation for a user who has no roles. */
-        public Explanation(boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses) {
-            this(isAllowed, isEnforced, reason, nearMisses, List.of());
-        }
-    }
+            boolean isAllowed, boolean isEnforced, String reason, List<String> nearMisses, List<String> roles) {}
 
     /**
      * The security state of one broker.
@@ -54,17 +49,7 @@ public final class Access {
             Optional<Instant> certificateExpiry,
             String note,
             List<String> anonymousHosts,
-            List<ClientWithoutTls> plaintextClients) {
-        /** Creates the state of a broker that has no clients authenticated without TLS. */
-        public Protection(
-                int brokerId,
-                String mode,
-                Optional<Instant> certificateExpiry,
-                String note,
-                List<String> anonymousHosts) {
-            this(brokerId, mode, certificateExpiry, note, anonymousHosts, List.of());
-        }
-    }
+            List<ClientWithoutTls> plaintextClients) {}
 
     /**
      * A Kafka client that authenticates over {@code SASL_PLAINTEXT}.

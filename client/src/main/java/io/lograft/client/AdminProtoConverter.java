@@ -49,7 +49,8 @@ final class AdminProtoConverter {
                 WireBytes.topicId(topic.getTopicId()),
                 topic.getPartitionCount(),
                 topic.getReplicationFactor(),
-                topic.getInternal());
+                topic.getInternal(),
+                "");
     }
 
     /** Converts the topics of a response, or throws the error of the first failed topic. */

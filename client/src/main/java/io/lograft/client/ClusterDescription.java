@@ -39,69 +39,6 @@ public record ClusterDescription(
         int belowMinimumPartitions,
         Examples examples,
         Gaps gaps) {
-    /** Creates a description with empty {@code gaps}. */
-    public ClusterDescription(
-            String clusterId,
-            int answeredBy,
-            int controllerId,
-            List<Broker> brokers,
-            int metadataVersion,
-            long metadataIndex,
-            List<Integer> voters,
-            int topicCount,
-            int partitionCount,
-            int underReplicatedPartitions,
-            int offlinePartitions,
-            int belowMinimumPartitions,
-            Examples examples) {
-        this(
-                clusterId,
-                answeredBy,
-                controllerId,
-                brokers,
-                metadataVersion,
-                metadataIndex,
-                voters,
-                topicCount,
-                partitionCount,
-                underReplicatedPartitions,
-                offlinePartitions,
-                belowMinimumPartitions,
-                examples,
-                new Gaps(0, List.of(), List.of(), false));
-    }
-
-    /**
-     * Creates a description without {@code belowMinimumPartitions}, {@code examples} and {@code gaps}, for backward
-     * compatibility.
-     */
-    public ClusterDescription(
-            String clusterId,
-            int answeredBy,
-            int controllerId,
-            List<Broker> brokers,
-            int metadataVersion,
-            long metadataIndex,
-            List<Integer> voters,
-            int topicCount,
-            int partitionCount,
-            int underReplicatedPartitions,
-            int offlinePartitions) {
-        this(
-                clusterId,
-                answeredBy,
-                controllerId,
-                brokers,
-                metadataVersion,
-                metadataIndex,
-                voters,
-                topicCount,
-                partitionCount,
-                underReplicatedPartitions,
-                offlinePartitions,
-                0,
-                new Examples(List.of(), List.of(), List.of()));
-    }
 
     /**
      * The first few partitions in each unhealthy state, as {@code topic-number}. The cluster description has the
@@ -133,16 +70,7 @@ public record ClusterDescription(
             List<Integer> missingVoters,
             List<Integer> unreachableLeaders,
             boolean awaitsResume,
-            boolean deletionsPaused) {
-        /** Creates the problems of a cluster whose deletions are not paused. */
-        public Gaps(
-                int wantedVoterCount,
-                List<Integer> missingVoters,
-                List<Integer> unreachableLeaders,
-                boolean awaitsResume) {
-            this(wantedVoterCount, missingVoters, unreachableLeaders, awaitsResume, false);
-        }
-    }
+            boolean deletionsPaused) {}
 
     /**
      * A broker.
@@ -175,104 +103,7 @@ public record ClusterDescription(
             int fullDirectories,
             String rack,
             boolean isControllerOnly,
-            List<Sickness> sicknesses) {
-
-        /** Creates the description of a healthy broker. */
-        public Broker(
-                int id,
-                String host,
-                int port,
-                boolean isFenced,
-                long epoch,
-                boolean isVoter,
-                boolean isController,
-                int replicaCount,
-                int leaderCount,
-                boolean isDraining,
-                int offlineDirectories,
-                int fullDirectories,
-                String rack,
-                boolean isControllerOnly) {
-            this(
-                    id,
-                    host,
-                    port,
-                    isFenced,
-                    epoch,
-                    isVoter,
-                    isController,
-                    replicaCount,
-                    leaderCount,
-                    isDraining,
-                    offlineDirectories,
-                    fullDirectories,
-                    rack,
-                    isControllerOnly,
-                    List.of());
-        }
-
-        /** Creates the description of a healthy broker that may hold replicas. */
-        public Broker(
-                int id,
-                String host,
-                int port,
-                boolean isFenced,
-                long epoch,
-                boolean isVoter,
-                boolean isController,
-                int replicaCount,
-                int leaderCount,
-                boolean isDraining,
-                int offlineDirectories,
-                int fullDirectories,
-                String rack) {
-            this(
-                    id,
-                    host,
-                    port,
-                    isFenced,
-                    epoch,
-                    isVoter,
-                    isController,
-                    replicaCount,
-                    leaderCount,
-                    isDraining,
-                    offlineDirectories,
-                    fullDirectories,
-                    rack,
-                    false);
-        }
-
-        /** Creates the description of a healthy broker without a rack. */
-        public Broker(
-                int id,
-                String host,
-                int port,
-                boolean isFenced,
-                long epoch,
-                boolean isVoter,
-                boolean isController,
-                int replicaCount,
-                int leaderCount,
-                boolean isDraining,
-                int offlineDirectories,
-                int fullDirectories) {
-            this(
-                    id,
-                    host,
-                    port,
-                    isFenced,
-                    epoch,
-                    isVoter,
-                    isController,
-                    replicaCount,
-                    leaderCount,
-                    isDraining,
-                    offlineDirectories,
-                    fullDirectories,
-                    "");
-        }
-    }
+            List<Sickness> sicknesses) {}
 
     /**
      * A health problem that the controller has found in a live broker, or in one of its log directories.

@@ -64,13 +64,7 @@ public final class ClusterProbe implements AutoCloseable {
             Optional<String> restAddress,
             Route nativeApi,
             Route simpleApi,
-            Optional<String> registryAddress) {
-        /** Creates the entry of a broker without a listener for the schema registry. */
-        public Entry(
-                String address, boolean isExternal, Optional<String> restAddress, Route nativeApi, Route simpleApi) {
-            this(address, isExternal, restAddress, nativeApi, simpleApi, Optional.empty());
-        }
-    }
+            Optional<String> registryAddress) {}
 
     /** A live broker that is not only a controller, with the address of each of its listeners for Kafka's clients. */
     public record Broker(int id, List<String> kafkaAddresses) {}

@@ -392,7 +392,7 @@ final class ConsumerRebalanceHandler {
                         new Failure(ErrorCode.UNKNOWN_PARTITION, "no partition " + entry.getKey()));
             }
             OffsetAndMetadata offset = entry.getValue();
-            points.put(id, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata()));
+            points.put(id, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata(), false));
         }
         long startNs = System.nanoTime();
         CompletableFuture<Failure> outcome =

@@ -19,10 +19,6 @@ import java.util.Optional;
  */
 public record LeaderElection(
         int partition, int leader, int leaderEpoch, Optional<LograftException> refusal, boolean isClean) {
-    /** Creates the outcome of an election that is not known to be clean. */
-    public LeaderElection(int partition, int leader, int leaderEpoch, Optional<LograftException> refusal) {
-        this(partition, leader, leaderEpoch, refusal, false);
-    }
 
     /**
      * The kinds of election.

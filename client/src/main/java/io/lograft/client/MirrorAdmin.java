@@ -60,16 +60,7 @@ public final class MirrorAdmin {
             List<MirrorDescription.Partition> partitions,
             List<String> notes,
             List<GroupToRewind> groupsAtRisk,
-            List<SkippedRecords> skippedRecords) {
-        public Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {
-            this(partitions, notes, List.of());
-        }
-
-        public Ending(
-                List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupToRewind> groupsAtRisk) {
-            this(partitions, notes, groupsAtRisk, List.of());
-        }
-    }
+            List<SkippedRecords> skippedRecords) {}
 
     /**
      * The deleted records that a group or queue has not finished.

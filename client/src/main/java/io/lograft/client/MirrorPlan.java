@@ -18,9 +18,6 @@ public record MirrorPlan(
         List<String> notes,
         List<ReplacedOffset> replacedOffsets,
         List<String> runningGroups) {
-    public MirrorPlan(List<Topic> topics, List<String> groups, int aclCount, List<String> notes) {
-        this(topics, groups, aclCount, notes, List.of(), List.of());
-    }
 
     /**
      * A group's committed offset, or the offset of a queue's oldest unfinished record.

@@ -63,22 +63,9 @@ public record NewMirror(
         features = Set.copyOf(features);
     }
 
-    /** Defines a mirror that copies no schemas. */
-    public NewMirror(
-            String name,
-            String source,
-            String configFile,
-            List<String> topics,
-            List<String> excludedTopics,
-            List<String> groups,
-            long throttleBytesPerSecond,
-            Set<Feature> features) {
-        this(name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, features, "");
-    }
-
     /** Defines a mirror of all topics and groups. */
     public static NewMirror of(String name, String source) {
-        return new NewMirror(name, source, "", List.of(), List.of(), List.of(), 0, Set.of());
+        return new NewMirror(name, source, "", List.of(), List.of(), List.of(), 0, Set.of(), "");
     }
 
     public NewMirror withConfigFile(String file) {

@@ -64,12 +64,7 @@ public final class Operations {
             double fetchedBytesRate,
             long offsetCount) {
         /** The load of an empty, unused partition. */
-        public static final Load NONE = new Load(0, 0, 0, 0);
-
-        /** Creates a load with an {@code offsetCount} of 0. */
-        public Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
-            this(sizeBytes, producedRecordsRate, producedBytesRate, fetchedBytesRate, 0);
-        }
+        public static final Load NONE = new Load(0, 0, 0, 0, 0);
 
         public Load plus(Load other) {
             return new Load(
@@ -97,12 +92,7 @@ public final class Operations {
      * @param isUnavailable true if no other copy of the range has been found; false while it is being repaired
      */
     public record DamagedReplica(
-            TopicPartition partition, int brokerId, long offset, long endOffset, boolean isUnavailable) {
-        /** Creates a range that is being repaired. */
-        public DamagedReplica(TopicPartition partition, int brokerId, long offset, long endOffset) {
-            this(partition, brokerId, offset, endOffset, false);
-        }
-    }
+            TopicPartition partition, int brokerId, long offset, long endOffset, boolean isUnavailable) {}
 
     /** What the caller of {@link #giveUpRange} accepts. */
     public enum GiveUpMode {

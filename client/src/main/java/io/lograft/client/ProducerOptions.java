@@ -86,38 +86,6 @@ public record ProducerOptions(
                 lingerMin);
     }
 
-    /** Creates options with a {@code lingerMin} of zero. */
-    public ProducerOptions(
-            Acks acks,
-            boolean isIdempotent,
-            Compression compression,
-            int compressionLevel,
-            int batchBytes,
-            Duration linger,
-            int inFlightMax,
-            long bufferBytes,
-            int recordBytesMax,
-            Duration blockTimeout,
-            Duration deliveryTimeout,
-            Partitioner partitioner,
-            Interceptor interceptor) {
-        this(
-                acks,
-                isIdempotent,
-                compression,
-                compressionLevel,
-                batchBytes,
-                linger,
-                inFlightMax,
-                bufferBytes,
-                recordBytesMax,
-                blockTimeout,
-                deliveryTimeout,
-                partitioner,
-                interceptor,
-                Duration.ZERO);
-    }
-
     /**
      * Chooses the partition of a record that has none. The sending threads call it, possibly concurrently, and it must
      * not block. If it throws, {@code send} rethrows the exception and does not send the record.

@@ -28,32 +28,6 @@ public record QuorumDescription(
         Conflicts conflicts) {
     private static final long SILENT_MS_MAX = 2_000;
 
-    /** Creates a description without {@code conflicts}, for backward compatibility. */
-    public QuorumDescription(
-            int leaderId,
-            long term,
-            long commitIndex,
-            long appliedIndex,
-            long snapshotIndex,
-            List<Voter> voters,
-            List<Clock> wrongClocks) {
-        this(
-                leaderId,
-                term,
-                commitIndex,
-                appliedIndex,
-                snapshotIndex,
-                voters,
-                wrongClocks,
-                new Conflicts(List.of(), List.of(), List.of()));
-    }
-
-    /** Creates a description without {@code wrongClocks}, for backward compatibility. */
-    public QuorumDescription(
-            int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {
-        this(leaderId, term, commitIndex, appliedIndex, snapshotIndex, voters, List.of());
-    }
-
     /**
      * The ids of the brokers that contradict the controller's metadata. Deletions are paused while there are any.
      *
@@ -118,17 +92,6 @@ public record QuorumDescription(
             boolean isStalled,
             String directoryId,
             boolean hasNewDirectory) {
-        /** Creates the description of a voter whose metadata directory is unchanged. */
-        public Voter(
-                int brokerId,
-                String address,
-                long matchIndex,
-                long lag,
-                long silentMs,
-                boolean isStalled,
-                String directoryId) {
-            this(brokerId, address, matchIndex, lag, silentMs, isStalled, directoryId, false);
-        }
 
         /**
          * Returns true if the leader has not heard from the voter for several heartbeats, so it is down or unreachable.

@@ -84,19 +84,7 @@ public final class RestoreAdmin {
             int quotaCount,
             int groupCount,
             int queueCount,
-            int schemaCount) {
-        public BackupContents(
-                Instant metadataSaved,
-                Optional<Instant> offsetsSaved,
-                List<RestoredTopic> topics,
-                int userCount,
-                int aclCount,
-                int quotaCount,
-                int groupCount,
-                int queueCount) {
-            this(metadataSaved, offsetsSaved, topics, userCount, aclCount, quotaCount, groupCount, queueCount, 0);
-        }
-    }
+            int schemaCount) {}
 
     /**
      * The outcome or the plan of a cluster's restore.
@@ -109,12 +97,7 @@ public final class RestoreAdmin {
             boolean isTakenOver,
             Optional<BackupContents> contents,
             List<String> notes,
-            List<GroupAtRisk> groupsAtRisk) {
-        public RestoredCluster(
-                String sourceClusterId, boolean isTakenOver, Optional<BackupContents> contents, List<String> notes) {
-            this(sourceClusterId, isTakenOver, contents, notes, List.of());
-        }
-    }
+            List<GroupAtRisk> groupsAtRisk) {}
 
     /**
      * A consumer group or queue that may have processed records whose output was not restored. Unless you rewind it, it
@@ -132,11 +115,7 @@ public final class RestoreAdmin {
      * @param isComplete every acknowledged record is back, also those that {@code topic} does not count as uploaded
      */
     public record RestoredTopicReport(
-            RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {
-        public RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {
-            this(topic, groupsAtRisk, notes, false);
-        }
-    }
+            RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes, boolean isComplete) {}
 
     /**
      * A restore point in remote storage.

@@ -79,7 +79,7 @@ public final class StorageAdmin {
             String topic, StorageVerification.Depth depth, java.util.function.Consumer<StorageVerification> progress) {
         VerifyStorageRequest.Builder request =
                 VerifyStorageRequest.newBuilder().setTopic(topic).setQuick(depth == StorageVerification.Depth.QUICK);
-        StorageVerification found = new StorageVerification(0, 0, 0, 0, List.of(), List.of());
+        StorageVerification found = new StorageVerification(0, 0, 0, 0, List.of(), List.of(), 0);
         while (true) {
             VerifyStorageResponse reply = step(request.build());
             found = RemoteStorageProtoConverter.sum(found, reply);

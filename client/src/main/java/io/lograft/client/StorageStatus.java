@@ -60,11 +60,7 @@ public record StorageStatus(
             Optional<Instant> metadataSaved,
             Optional<Instant> offsetsSaved,
             Duration behind,
-            Optional<String> obstacle) {
-        public BackupTimes(Optional<Instant> metadataSaved, Optional<Instant> offsetsSaved, Duration behind) {
-            this(metadataSaved, offsetsSaved, behind, Optional.empty());
-        }
-    }
+            Optional<String> obstacle) {}
 
     /** Returns the backup times, aggregated over all brokers. */
     public BackupTimes backups() {
@@ -183,15 +179,5 @@ public record StorageStatus(
             long remoteBytes,
             Instant deleted,
             Optional<Instant> restorableUntil,
-            List<Integer> brokersWithLogs) {
-        public DeletedTopic(
-                String name,
-                TopicId id,
-                int partitionCount,
-                long remoteBytes,
-                Instant deleted,
-                Optional<Instant> restorableUntil) {
-            this(name, id, partitionCount, remoteBytes, deleted, restorableUntil, List.of());
-        }
-    }
+            List<Integer> brokersWithLogs) {}
 }

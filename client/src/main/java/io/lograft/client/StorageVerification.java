@@ -29,15 +29,6 @@ public record StorageVerification(
         List<Damage> problems,
         List<Leftovers> leftovers,
         int backupCount) {
-    public StorageVerification(
-            int partitionCount,
-            long objectCount,
-            long sizeBytes,
-            long problemCount,
-            List<Damage> problems,
-            List<Leftovers> leftovers) {
-        this(partitionCount, objectCount, sizeBytes, problemCount, problems, leftovers, 0);
-    }
 
     /** How much is downloaded. */
     public enum Depth {

@@ -16,10 +16,4 @@ import io.lograft.model.TopicId;
  *     empty
  */
 public record TopicListing(
-        String name, TopicId id, int partitionCount, int replicationFactor, boolean isInternal, String warning) {
-
-    /** Creates a listing without a warning. */
-    public TopicListing(String name, TopicId id, int partitionCount, int replicationFactor, boolean isInternal) {
-        this(name, id, partitionCount, replicationFactor, isInternal, "");
-    }
-}
+        String name, TopicId id, int partitionCount, int replicationFactor, boolean isInternal, String warning) {}

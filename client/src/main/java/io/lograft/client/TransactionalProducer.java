@@ -195,7 +195,7 @@ public final class TransactionalProducer implements AutoCloseable {
                                 offsetQueries.awaitTopic(partition.topic()).id());
                 points.put(
                         new PartitionId(topic, partition.partition()),
-                        new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata()));
+                        new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata(), false));
             });
             GroupGeneration member = membership.get();
             return calls.commitOffsets(

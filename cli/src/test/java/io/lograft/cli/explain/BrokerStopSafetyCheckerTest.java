@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
+import io.lograft.client.QuorumDescriptionFixture;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicId;
 import java.time.Instant;
@@ -17,7 +18,7 @@ class BrokerStopSafetyCheckerTest {
     @SafeVarargs
     private static List<TopicDescription> topic(int minimum, List<Integer>... inSync) {
         List<TopicDescription.Partition> partitions = IntStream.range(0, inSync.length)
-                .mapToObj(number -> new TopicDescription.Partition(
+                .mapToObj(number -> partition(
                         number,
                         inSync[number].get(0),
                         1,
@@ -39,7 +40,7 @@ class BrokerStopSafetyCheckerTest {
     }
 
     private static QuorumDescription quorum(long... silentMs) {
-        return new QuorumDescription(
+        return QuorumDescriptionFixture.quorum(
                 1,
                 1,
                 9,
@@ -47,7 +48,7 @@ class BrokerStopSafetyCheckerTest {
                 -1,
                 IntStream.range(0, silentMs.length)
                         .mapToObj(index -> new QuorumDescription.Voter(
-                                index + 1, "host:7401", 9, 0, silentMs[index], false, "0123456789ab"))
+                                index + 1, "host:7401", 9, 0, silentMs[index], false, "0123456789ab", false))
                         .toList());
     }
 
@@ -87,5 +88,36 @@ class BrokerStopSafetyCheckerTest {
                 .containsExactly("1 partition would depend on a sick broker (orders-0)");
         assertThat(BrokerStopSafetyChecker.risks(3, topics, quorum(0, 50, 50), brokers))
                 .isEmpty();
+    }
+
+    /** Creates a partition without doubtful replicas. */
+    private static TopicDescription.Partition partition(
+            int number,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> isr,
+            List<Integer> eligible,
+            int lastUncleanEpoch,
+            Optional<TopicDescription.Log> log,
+            Optional<TopicDescription.Reassignment> reassignment,
+            List<TopicDescription.Replica> replicaStates) {
+        return new TopicDescription.Partition(
+                number,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                eligible,
+                List.of(),
+                lastUncleanEpoch,
+                log,
+                reassignment,
+                replicaStates,
+                Optional.empty(),
+                List.of(),
+                false);
     }
 }

@@ -88,6 +88,7 @@ class StatefulSetChangeCheckerTest {
                 0,
                 0,
                 "",
-                false);
+                false,
+                List.of());
     }
 }

@@ -106,7 +106,7 @@ final class ProbeRunnerTest {
     private static boolean isHttpAddressUnknown(String advertised, String rest) {
         FaultyRoute route = new FaultyRoute();
         return ProbeRouteFinder.isHttpAddressUnknown(
-                new ClusterProbe.Entry(advertised, false, Optional.of(rest), route, route));
+                new ClusterProbe.Entry(advertised, false, Optional.of(rest), route, route, Optional.empty()));
     }
 
     private static Found kafkaDown(int number, int brokerId) {

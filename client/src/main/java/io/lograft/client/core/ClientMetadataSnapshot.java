@@ -35,22 +35,7 @@ public record ClientMetadataSnapshot(
             boolean isFenced,
             String rack,
             Optional<ServerAddress> external,
-            boolean isBlocked) {
-        /** Creates a broker that is not blocked. */
-        public Broker(int id, String host, int port, boolean isFenced, String rack, Optional<ServerAddress> external) {
-            this(id, host, port, isFenced, rack, external, false);
-        }
-
-        /** Creates a broker without an external address. */
-        public Broker(int id, String host, int port, boolean isFenced, String rack) {
-            this(id, host, port, isFenced, rack, Optional.empty());
-        }
-
-        /** Creates a broker without a rack. */
-        public Broker(int id, String host, int port, boolean isFenced) {
-            this(id, host, port, isFenced, "");
-        }
-    }
+            boolean isBlocked) {}
 
     /**
      * A topic with its partitions, in order of their numbers.
@@ -62,15 +47,6 @@ public record ClientMetadataSnapshot(
             ClientTopicIncarnation incarnation,
             List<Partition> partitions,
             Map<Integer, Long> partitionsAddedMs) {
-        /** Creates a topic in its first incarnation. */
-        public Topic(String name, TopicId id, List<Partition> partitions, Map<Integer, Long> partitionsAddedMs) {
-            this(name, new ClientTopicIncarnation(id, 0, 0), partitions, partitionsAddedMs);
-        }
-
-        /** Creates a topic to which no partitions were added. */
-        public Topic(String name, TopicId id, List<Partition> partitions) {
-            this(name, id, partitions, Map.of());
-        }
 
         public TopicId id() {
             return incarnation.id();
@@ -88,17 +64,7 @@ public record ClientMetadataSnapshot(
      *
      * @param leader -1 while there is none
      */
-    public record Partition(int leader, int leaderEpoch, List<Integer> isr, OffsetGaps gaps) {
-        /** Creates a partition without offset gaps. */
-        public Partition(int leader, int leaderEpoch, List<Integer> isr) {
-            this(leader, leaderEpoch, isr, OffsetGaps.NONE);
-        }
-
-        /** Creates a partition whose ISR is unknown. */
-        public Partition(int leader, int leaderEpoch) {
-            this(leader, leaderEpoch, List.of());
-        }
-    }
+    public record Partition(int leader, int leaderEpoch, List<Integer> isr, OffsetGaps gaps) {}
 
     /**
      * Returns the brokers that a request to all brokers waits for. A blocked one counts as fenced, unless no other is

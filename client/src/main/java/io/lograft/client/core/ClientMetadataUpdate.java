@@ -20,17 +20,4 @@ public record ClientMetadataUpdate(
         List<Integer> removedBrokers,
         List<ClientMetadataSnapshot.Topic> topics,
         List<String> removedTopics,
-        Set<Long> hiddenMarks) {
-    /** Creates an update without hidden topics. */
-    public ClientMetadataUpdate(
-            long index,
-            boolean isFull,
-            String clusterId,
-            int controllerId,
-            List<ClientMetadataSnapshot.Broker> brokers,
-            List<Integer> removedBrokers,
-            List<ClientMetadataSnapshot.Topic> topics,
-            List<String> removedTopics) {
-        this(index, isFull, clusterId, controllerId, brokers, removedBrokers, topics, removedTopics, Set.of());
-    }
-}
+        Set<Long> hiddenMarks) {}

@@ -73,19 +73,7 @@ public record GroupDescription(
             int epoch,
             Optional<Instant> joined,
             List<TopicPartition> partitions,
-            boolean isOutOfCredit) {
-        /** A member that is not out of credit. */
-        public Member(
-                String memberId,
-                Optional<String> instanceId,
-                String clientId,
-                String host,
-                int epoch,
-                Optional<Instant> joined,
-                List<TopicPartition> partitions) {
-            this(memberId, instanceId, clientId, host, epoch, joined, partitions, false);
-        }
-    }
+            boolean isOutOfCredit) {}
 
     /**
      * The group's committed offset and lag in one partition. A value is also empty if the leader did not respond in
@@ -113,18 +101,6 @@ public record GroupDescription(
             Optional<String> memberId,
             Optional<Instant> ownedSince,
             OptionalLong highWatermark) {
-
-        /** A partition without an open transaction. */
-        public Partition(
-                TopicPartition topicPartition,
-                OptionalLong committed,
-                OptionalLong logEnd,
-                OptionalLong lag,
-                Optional<Duration> lagTime,
-                Optional<String> memberId,
-                Optional<Instant> ownedSince) {
-            this(topicPartition, committed, logEnd, lag, lagTime, memberId, ownedSince, logEnd);
-        }
 
         /** The lag up to the high watermark, which also grows behind an open transaction. */
         public OptionalLong totalLag() {

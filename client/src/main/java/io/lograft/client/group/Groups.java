@@ -108,7 +108,7 @@ public final class Groups {
                             .flatMap(offsets -> offsets.keySet().stream())
                             .forEach(partition -> {
                                 starts.put(partition, new ListOffsetsClient.Earliest());
-                                ends.put(partition, new ListOffsetsClient.Latest());
+                                ends.put(partition, new ListOffsetsClient.Latest(Isolation.COMMITTED));
                             });
                     return session.offsets()
                             .lookUpEach(starts, offsetsMs)
@@ -189,7 +189,8 @@ public final class Groups {
     private CompletableFuture<GroupDescription> measured(
             io.lograft.proto.v1.GroupDescription group, GroupOffsetsAndOwners progress) {
         Map<TopicPartition, ListOffsetsClient.Spec> ends = new HashMap<>();
-        progress.partitions().forEach(partition -> ends.put(partition, new ListOffsetsClient.Latest()));
+        progress.partitions()
+                .forEach(partition -> ends.put(partition, new ListOffsetsClient.Latest(Isolation.COMMITTED)));
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return session.offsets()
                 .lookUpEach(ends, offsetsMs)
@@ -250,10 +251,10 @@ public final class Groups {
         boolean isByNumber = target.kind() == OffsetTarget.Kind.OFFSET || target.kind() == OffsetTarget.Kind.SHIFT;
         CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> ends = lookUpOffsets(
                 partitions, new ListOffsetsClient.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
-        CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> times =
-                target.kind() == OffsetTarget.Kind.TIMESTAMP
-                        ? lookUpOffsets(partitions, new ListOffsetsClient.AtOrAfter(target.value()))
-                        : CompletableFuture.completedFuture(Map.of());
+        CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> times = target.kind()
+                        == OffsetTarget.Kind.TIMESTAMP
+                ? lookUpOffsets(partitions, new ListOffsetsClient.AtOrAfter(target.value(), Isolation.COMMITTED))
+                : CompletableFuture.completedFuture(Map.of());
         return CompletableFuture.allOf(committed, starts, ends, times)
                 .thenApply(all -> partitions.stream()
                         .distinct()

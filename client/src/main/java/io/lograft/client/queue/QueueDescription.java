@@ -2,7 +2,6 @@ package io.lograft.client.queue;
 
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,28 +34,6 @@ public record QueueDescription(
         List<Progress> partitions,
         SortedMap<String, String> deadLetterTopicNeeds,
         boolean areDeadLettersDenied) {
-    public QueueDescription(
-            String name,
-            String state,
-            int coordinator,
-            SortedMap<String, String> settings,
-            List<String> topics,
-            List<Worker> workers,
-            List<Progress> partitions,
-            SortedMap<String, String> deadLetterTopicNeeds) {
-        this(name, state, coordinator, settings, topics, workers, partitions, deadLetterTopicNeeds, false);
-    }
-
-    public QueueDescription(
-            String name,
-            String state,
-            int coordinator,
-            SortedMap<String, String> settings,
-            List<String> topics,
-            List<Worker> workers,
-            List<Progress> partitions) {
-        this(name, state, coordinator, settings, topics, workers, partitions, Collections.emptySortedMap());
-    }
 
     /** The number of unfinished records. */
     public long lag() {
@@ -96,40 +73,6 @@ public record QueueDescription(
             String obstacle,
             List<Held> holdups,
             long unreadableDelays) {
-
-        /** Creates a value with {@code unreadableDelays} of 0. */
-        public Progress(
-                TopicPartition partition,
-                long startOffset,
-                long endOffset,
-                long ready,
-                long leased,
-                long waiting,
-                long delayed,
-                long behind,
-                long dying,
-                long dead,
-                long expired,
-                long oldestAgeMs,
-                String obstacle,
-                List<Held> holdups) {
-            this(
-                    partition,
-                    startOffset,
-                    endOffset,
-                    ready,
-                    leased,
-                    waiting,
-                    delayed,
-                    behind,
-                    dying,
-                    dead,
-                    expired,
-                    oldestAgeMs,
-                    obstacle,
-                    holdups,
-                    0);
-        }
 
         /** The number of unfinished records. */
         public long lag() {

@@ -60,11 +60,7 @@ public final class Queues {
      * @param postponed how many are left for a later redrive, because their topic is deleted but can be restored. The
      *     records of the others are unfinished, or no longer in their topic
      */
-    public record Redriven(long deadLetters, long offered, long postponed) {
-        public Redriven(long deadLetters, long offered) {
-            this(deadLetters, offered, 0);
-        }
-    }
+    public record Redriven(long deadLetters, long offered, long postponed) {}
 
     /** A dead letter, by its partition and offset in the queue's dead-letter topic. */
     public record LetterId(int partition, long offset) {}

@@ -108,7 +108,7 @@ final class ClientProducerIdProvider {
             return;
         }
         AllocateProducerIdResponse response = reply.response();
-        newest = new ProducerIdentity(response.getProducerId(), (short) response.getProducerEpoch());
+        newest = new ProducerIdentity(response.getProducerId(), (short) response.getProducerEpoch(), false);
         List<ProducerPartitionWriter> writers = List.copyOf(waiting);
         waiting.clear();
         holders.clear();

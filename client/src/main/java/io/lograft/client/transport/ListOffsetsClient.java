@@ -39,18 +39,10 @@ public final class ListOffsetsClient {
     public record Earliest() implements Spec {}
 
     /** The end for a reader: the last stable offset, or the high watermark for one of uncommitted records. */
-    public record Latest(Isolation isolation) implements Spec {
-        public Latest() {
-            this(Isolation.COMMITTED);
-        }
-    }
+    public record Latest(Isolation isolation) implements Spec {}
 
     /** The first offset whose record has this timestamp or a later one. */
-    public record AtOrAfter(long timeMs, Isolation isolation) implements Spec {
-        public AtOrAfter(long timeMs) {
-            this(timeMs, Isolation.COMMITTED);
-        }
-    }
+    public record AtOrAfter(long timeMs, Isolation isolation) implements Spec {}
 
     /** The record with the greatest timestamp, the first of them where several have it. */
     public record MaxTimestamp() implements Spec {}

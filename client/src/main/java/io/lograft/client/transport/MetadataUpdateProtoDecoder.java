@@ -44,7 +44,8 @@ final class MetadataUpdateProtoDecoder {
             return null;
         }
         BrokerEndpoint leader = hint.getLeader();
-        return new ClientMetadataSnapshot.Broker(leader.getBrokerId(), leader.getHost(), leader.getPort(), false);
+        return new ClientMetadataSnapshot.Broker(
+                leader.getBrokerId(), leader.getHost(), leader.getPort(), false, "", Optional.empty(), false);
     }
 
     private static ClientMetadataSnapshot.Broker broker(BrokerDescription message) {

@@ -421,7 +421,7 @@ public final class ProducerRuntime {
                 // A broker returns this error before it reads any batch, and would return it on the next stream too.
                 unanswered.forEach(sent -> step(
                         sent.lane(),
-                        new PartitionSenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
+                        new PartitionSenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure, 0)));
             }
             onUnawaited(failure);
             onStreamClosed(stream, failure);

@@ -6,6 +6,7 @@ import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The cache emits one event whenever the name orders stands for another incarnation. */
@@ -57,7 +58,8 @@ class ClientMetadataCacheTest {
     private List<TopicReplaced> apply(List<ClientMetadataSnapshot.Topic> all) {
         List<TopicReplaced> events = new ArrayList<>();
         cache.apply(
-                new ClientMetadataUpdate(++index, true, "cluster", 1, List.of(), List.of(), all, List.of()), events);
+                new ClientMetadataUpdate(++index, true, "cluster", 1, List.of(), List.of(), all, List.of(), Set.of()),
+                events);
         return events;
     }
 }

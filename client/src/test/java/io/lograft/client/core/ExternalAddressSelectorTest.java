@@ -12,9 +12,9 @@ class ExternalAddressSelectorTest {
     private static final ServerAddress FIRST = new ServerAddress("localhost", 7400);
     private static final ServerAddress SECOND = new ServerAddress("localhost", 7410);
     private static final List<ClientMetadataSnapshot.Broker> BROKERS = List.of(
-            new ClientMetadataSnapshot.Broker(1, "broker-1", 7400, false, "", Optional.of(FIRST)),
-            new ClientMetadataSnapshot.Broker(2, "broker-2", 7400, true, "", Optional.of(SECOND)),
-            new ClientMetadataSnapshot.Broker(3, "broker-3", 7400, false));
+            new ClientMetadataSnapshot.Broker(1, "broker-1", 7400, false, "", Optional.of(FIRST), false),
+            new ClientMetadataSnapshot.Broker(2, "broker-2", 7400, true, "", Optional.of(SECOND), false),
+            new ClientMetadataSnapshot.Broker(3, "broker-3", 7400, false, "", Optional.empty(), false));
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "LOCALHOST:7410", "127.0.0.1:7400", "[::1]:7400", "other:1,localhost:7410"})

@@ -114,7 +114,7 @@ class GroupsTest {
         assertThat(group.members())
                 .containsExactly(
                         new GroupDescription.Member(
-                                "m0", Optional.empty(), "client-m0", "10.0.0.7", 4, joined, List.of(ORDERS_1)),
+                                "m0", Optional.empty(), "client-m0", "10.0.0.7", 4, joined, List.of(ORDERS_1), false),
                         new GroupDescription.Member(
                                 "m1",
                                 Optional.empty(),
@@ -122,7 +122,8 @@ class GroupsTest {
                                 "10.0.0.7",
                                 4,
                                 joined,
-                                List.of(ORDERS_0, ORDERS_2)));
+                                List.of(ORDERS_0, ORDERS_2),
+                                false));
         Optional<Instant> since = Optional.of(Instant.ofEpochSecond(120));
         assertThat(group.partitions())
                 .containsExactly(
@@ -133,7 +134,8 @@ class GroupsTest {
                                 OptionalLong.of(3),
                                 Optional.of(Duration.ofSeconds(2)),
                                 Optional.of("m1"),
-                                since),
+                                since,
+                                OptionalLong.of(10)),
                         new GroupDescription.Partition(
                                 ORDERS_1,
                                 OptionalLong.of(4),
@@ -141,7 +143,8 @@ class GroupsTest {
                                 OptionalLong.of(0),
                                 Optional.of(Duration.ZERO),
                                 Optional.of("m0"),
-                                since),
+                                since,
+                                OptionalLong.of(4)),
                         new GroupDescription.Partition(
                                 ORDERS_2,
                                 OptionalLong.empty(),
@@ -149,7 +152,8 @@ class GroupsTest {
                                 OptionalLong.empty(),
                                 Optional.empty(),
                                 Optional.of("m1"),
-                                since));
+                                since,
+                                OptionalLong.of(0)));
     }
 
     @Test

@@ -145,9 +145,9 @@ class QueueWorkersTest {
             second.reject("too odd").join();
             awaitEmpty("sdk-dead");
 
-            assertThat(queues.redrive("sdk-dead")).isEqualTo(new Queues.Redriven(1, 1));
+            assertThat(queues.redrive("sdk-dead")).isEqualTo(new Queues.Redriven(1, 1, 0));
             worker.receive(WAIT).getFirst().ack().join();
-            assertThat(queues.redrive("sdk-dead")).isEqualTo(new Queues.Redriven(0, 0));
+            assertThat(queues.redrive("sdk-dead")).isEqualTo(new Queues.Redriven(0, 0, 0));
         }
 
         queues.alter("sdk-dead", Map.of(QueueKeys.ATTEMPTS, "3", QueueKeys.BACKOFF_MAX, "1h"), List.of());

@@ -63,7 +63,7 @@ class QueuesOnThreeBrokersTest {
             int coordinator = queues.describe(QUEUE).coordinator();
             brokers.kill(List.of(coordinator));
 
-            assertThat(queues.redrive(QUEUE)).isEqualTo(new Queues.Redriven(PARTITIONS, PARTITIONS));
+            assertThat(queues.redrive(QUEUE)).isEqualTo(new Queues.Redriven(PARTITIONS, PARTITIONS, 0));
             assertThat(queues.list())
                     .singleElement()
                     .extracting(GroupListing::groupId)

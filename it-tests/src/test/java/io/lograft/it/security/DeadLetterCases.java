@@ -48,7 +48,7 @@ abstract class DeadLetterCases {
             choose(kafka, "eve", "eve-dead");
             choose(kafka, "eve-later", "eve-dead");
             cluster.settle();
-            assertThat(sdk.queues().redrive("eve")).isEqualTo(new Queues.Redriven(0, 0));
+            assertThat(sdk.queues().redrive("eve")).isEqualTo(new Queues.Redriven(0, 0, 0));
         }
         assertThatThrownBy(() -> asRoot.create(NewQueue.of("eve-later", "payslips")))
                 .hasMessageContaining("has the dead-letter topic eve-dead already");

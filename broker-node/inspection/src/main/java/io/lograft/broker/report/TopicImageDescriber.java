@@ -42,7 +42,8 @@ public final class TopicImageDescriber {
                                 0)),
                 List.of(),
                 Optional.empty(),
-                numbers(partition.missingLogs()));
+                numbers(partition.missingLogs()),
+                false);
     }
 
     private static List<Integer> numbers(List<BrokerId> ids) {

@@ -48,7 +48,8 @@ class GroupLagSampleCacheTest {
                 OptionalLong.of(lag),
                 Optional.empty(),
                 Optional.of("m"),
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.of(77 + lag));
         return new GroupDescription("g", "Stable", "consumer", "", 1, null, List.of(), List.of(partition));
     }
 }

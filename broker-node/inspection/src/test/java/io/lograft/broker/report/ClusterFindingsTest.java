@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** One broker, which leads orders-0. Its metadata show nothing wrong. */
 class ClusterFindingsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final TopicDescription.Partition PARTITION = new TopicDescription.Partition(
+    private static final TopicDescription.Partition PARTITION = TopicDescriptionFixture.partition(
             0, 1, 1, 1, List.of(1), List.of(1), List.of(), -1, Optional.empty(), Optional.empty(), List.of());
 
     private final List<Observation> observations = new ArrayList<>();
@@ -36,8 +36,9 @@ class ClusterFindingsTest {
 
     private ClusterFindings findings() {
         ClusterDescription.Broker broker =
-                new ClusterDescription.Broker(1, "host", 7400, false, 5, true, true, 1, 1, false, 0, 0);
-        ClusterDescription cluster = new ClusterDescription("c", 1, 1, List.of(broker), 8, 9, List.of(1), 1, 1, 0, 0);
+                ClusterDescriptionFixture.broker(1, "host", 7400, false, 5, true, true, 1, 1, false, 0, 0);
+        ClusterDescription cluster =
+                ClusterDescriptionFixture.cluster("c", 1, 1, List.of(broker), 8, 9, List.of(1), 1, 1, 0, 0);
         return ClusterFindings.of(new HealthSnapshot(
                 NOW,
                 new ClusterHealth(cluster, Optional.empty(), Snapshots.NO_STORAGE, damaged, observations, Map.of()),

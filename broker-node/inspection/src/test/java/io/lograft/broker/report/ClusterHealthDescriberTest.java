@@ -19,16 +19,37 @@ class ClusterHealthDescriberTest {
     private static ClusterDescription cluster(
             int underReplicated, int offline, int belowMinimum, ClusterDescription.Examples examples) {
         return new ClusterDescription(
-                "c", 1, 1, List.of(), 1, 9, List.of(1, 2, 3), 1, 30, underReplicated, offline, belowMinimum, examples);
+                "c",
+                1,
+                1,
+                List.of(),
+                1,
+                9,
+                List.of(1, 2, 3),
+                1,
+                30,
+                underReplicated,
+                offline,
+                belowMinimum,
+                examples,
+                new Gaps(0, List.of(), List.of(), false, false));
     }
 
     private static QuorumDescription.Voter voter(int id, long silentMs) {
-        return new QuorumDescription.Voter(id, "[::1]:" + id, 9, 0, silentMs, false, "0123456789ab");
+        return new QuorumDescription.Voter(id, "[::1]:" + id, 9, 0, silentMs, false, "0123456789ab", false);
     }
 
     private static Optional<QuorumDescription> quorum(long silentMs, QuorumDescription.Clock... clocks) {
         List<QuorumDescription.Voter> voters = List.of(voter(1, 0), voter(2, 90), voter(3, silentMs));
-        return Optional.of(new QuorumDescription(1, 1, 9, 9, -1, voters, List.of(clocks)));
+        return Optional.of(new QuorumDescription(
+                1,
+                1,
+                9,
+                9,
+                -1,
+                voters,
+                List.of(clocks),
+                new QuorumDescription.Conflicts(List.of(), List.of(), List.of())));
     }
 
     @Test
@@ -50,13 +71,13 @@ class ClusterHealthDescriberTest {
     }
 
     private static ClusterDescription.Broker stopped(int id, boolean isVoter, int replicas, boolean isDrained) {
-        return new ClusterDescription.Broker(id, "b", 7400, true, 9, isVoter, false, replicas, 0, isDrained, 0, 0);
+        return ClusterDescriptionFixture.broker(id, "b", 7400, true, 9, isVoter, false, replicas, 0, isDrained, 0, 0);
     }
 
     /** The metadata remember each broker that ever registered. */
     @Test
     void aBrokerThatWasTakenOutForGoodIsMissedNoMore() {
-        ClusterDescription described = new ClusterDescription(
+        ClusterDescription described = ClusterDescriptionFixture.cluster(
                 "c",
                 1,
                 1,
@@ -125,17 +146,17 @@ class ClusterHealthDescriberTest {
 
     @Test
     void oneDeadBrokerIsNamedAndNotCounted() {
-        Gaps none = new Gaps(3, List.of(), List.of(), false);
+        Gaps none = new Gaps(3, List.of(), List.of(), false, false);
         assertThat(troubles(with(List.of(1, 2, 3), 0, none, stopped(3, true, 1, false)), quorum(9_000)))
                 .containsExactly("broker 3 is down", "voter 3 is silent");
     }
 
     @Test
     void aMissingVoterIsATrouble() {
-        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(2), List.of(), false)))
+        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(2), List.of(), false, false)))
                 .containsExactly("the metadata quorum has 2 of 3 voters: broker 2 does not vote"
                         + " (run \"lograft metadata add-voter 2\", or correct metadata.voters)");
-        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(), List.of(), false)))
+        assertThat(troubles(List.of(1, 3), 0, new Gaps(3, List.of(), List.of(), false, false)))
                 .singleElement()
                 .asString()
                 .startsWith("the metadata quorum has 2 of 3 voters, and survives no failure");
@@ -145,7 +166,7 @@ class ClusterHealthDescriberTest {
     void aSingleVoterThatIsConfiguredSoIsOnlyNoted() {
         ClusterDescription.Broker broker = stopped(4, false, 0, true);
         ClusterDescription three =
-                with(List.of(1), 0, new Gaps(1, List.of(), List.of(), false), broker, broker, broker);
+                with(List.of(1), 0, new Gaps(1, List.of(), List.of(), false, false), broker, broker, broker);
         assertThat(troubles(three, Optional.empty())).isEmpty();
         assertThat(Snapshots.findings(three, Optional.empty(), Map.of()).notes())
                 .extracting(ClusterFinding::sentence)
@@ -156,7 +177,7 @@ class ClusterHealthDescriberTest {
 
     @Test
     void aLeaderThatKafkaClientsCannotReachIsATrouble() {
-        assertThat(troubles(List.of(1), 0, new Gaps(1, List.of(), List.of(2), false)))
+        assertThat(troubles(List.of(1), 0, new Gaps(1, List.of(), List.of(2), false, false)))
                 .singleElement()
                 .asString()
                 .startsWith("Kafka clients cannot reach the partitions led by broker 2");
@@ -164,7 +185,7 @@ class ClusterHealthDescriberTest {
 
     @Test
     void restoredMetadataAskForAResume() {
-        assertThat(troubles(List.of(1), 75, new Gaps(1, List.of(), List.of(), true)))
+        assertThat(troubles(List.of(1), 75, new Gaps(1, List.of(), List.of(), true, false)))
                 .singleElement()
                 .asString()
                 .startsWith("75 partitions are offline")
@@ -183,7 +204,7 @@ class ClusterHealthDescriberTest {
     void aVoterWithANewDirectoryIsToBeReplaced() {
         QuorumDescription.Voter empty =
                 new QuorumDescription.Voter(2, "b:7401", 9, 0, 9_000, false, "0123456789ab", true);
-        assertThat(troubles(cluster(0, 0, 0, NONE), Optional.of(new QuorumDescription(1, 1, 9, 9, -1, List.of(empty)))))
+        assertThat(troubles(cluster(0, 0, 0, NONE), Optional.of(quorum(1, 1, 9, 9, -1, List.of(empty)))))
                 .singleElement()
                 .asString()
                 .contains("voter 2 runs with a new metadata directory", "metadata replace-voter 2");
@@ -191,5 +212,24 @@ class ClusterHealthDescriberTest {
 
     private static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {
         return Snapshots.findings(cluster, quorum, Map.of()).sentences();
+    }
+
+    /** Creates a description without {@code wrongClocks}, for backward compatibility. */
+    private static QuorumDescription quorum(
+            int leaderId,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            List<QuorumDescription.Voter> voters) {
+        return new QuorumDescription(
+                leaderId,
+                term,
+                commitIndex,
+                appliedIndex,
+                snapshotIndex,
+                voters,
+                List.of(),
+                new QuorumDescription.Conflicts(List.of(), List.of(), List.of()));
     }
 }

@@ -25,7 +25,14 @@ class GroupFindingsTest {
                 new GroupDescription.Coordinator(1, "host-1:7400"),
                 hasMember
                         ? List.of(new GroupDescription.Member(
-                                "m-1", Optional.empty(), "app", "10.0.0.7", 3, Optional.empty(), List.of(ORDERS)))
+                                "m-1",
+                                Optional.empty(),
+                                "app",
+                                "10.0.0.7",
+                                3,
+                                Optional.empty(),
+                                List.of(ORDERS),
+                                false))
                         : List.of(),
                 List.of(partitions));
     }
@@ -39,7 +46,8 @@ class GroupFindingsTest {
                 OptionalLong.of(100 - committed),
                 Optional.of(Duration.ofMinutes(10)),
                 isOwned ? Optional.of("m-1") : Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.of(100));
     }
 
     private static List<String> explained(GroupDescription before, GroupDescription now, long start) {
@@ -79,7 +87,8 @@ class GroupFindingsTest {
                 OptionalLong.of(end - committed),
                 Optional.of(Duration.ofSeconds(waitedSeconds)),
                 Optional.of("m-1"),
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.of(end));
     }
 
     @Test
@@ -163,7 +172,8 @@ class GroupFindingsTest {
                         OptionalLong.empty(),
                         Optional.empty(),
                         Optional.of("m-1"),
-                        Optional.empty()));
+                        Optional.empty(),
+                        OptionalLong.empty()));
         assertThat(explained(now, now, 0))
                 .containsExactly("cannot be checked in orders-0, whose leaders do not answer");
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Partition 2 of a topic that needs two replicas in sync; its replicas are at brokers 1 to 3. */
 class PartitionFindingsTest {
-    private static final TopicDescription.Log LOG = new TopicDescription.Log(0, 900, 1_000, 80_000_000);
+    private static final TopicDescription.Log LOG = TopicDescriptionFixture.log(0, 900, 1_000, 80_000_000);
 
     private int minimum = 2;
     private int fullDisks;
@@ -30,7 +30,7 @@ class PartitionFindingsTest {
 
     private static Partition partition(
             int leader, List<Integer> isr, Optional<TopicDescription.Reassignment> move, int lastUncleanEpoch) {
-        return new Partition(
+        return TopicDescriptionFixture.partition(
                 2,
                 leader,
                 7,
@@ -49,7 +49,7 @@ class PartitionFindingsTest {
                 "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "" + minimum), false);
         List<ClusterDescription.Broker> brokers = List.of(broker(1, 0), broker(2, 0), broker(3, fullDisks));
         ClusterDescription cluster =
-                new ClusterDescription("c", 1, 1, brokers, MetadataVersion.LATEST, 9, List.of(1), 1, 1, 0, 0);
+                ClusterDescriptionFixture.cluster("c", 1, 1, brokers, MetadataVersion.LATEST, 9, List.of(1), 1, 1, 0, 0);
         List<BrokerFencing> fencing = List.of(fencing(1, false), fencing(2, false), fencing(3, isThirdFenced));
         return PartitionFindings.of(topic, partition, cluster, fencing).stream()
                 .map(finding -> finding.explained(Snapshots.NOW))
@@ -58,7 +58,7 @@ class PartitionFindingsTest {
     }
 
     private ClusterDescription.Broker broker(int id, int fullDirectories) {
-        return new ClusterDescription.Broker(
+        return ClusterDescriptionFixture.broker(
                 id,
                 "host-" + id,
                 7400,
@@ -177,7 +177,8 @@ class PartitionFindingsTest {
                 of.reassignment(),
                 of.replicaStates(),
                 Optional.of(reason),
-                List.of(missingLogs));
+                List.of(missingLogs),
+                false);
     }
 
     private static Partition offline(List<Integer> eligible, List<Integer> doubtful) {
@@ -193,7 +194,10 @@ class PartitionFindingsTest {
                 -1,
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                false);
     }
 
     @Test

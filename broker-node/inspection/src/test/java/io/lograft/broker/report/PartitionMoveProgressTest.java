@@ -3,12 +3,13 @@ package io.lograft.broker.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.TopicDescription;
+import io.lograft.model.OffsetGaps;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PartitionMoveProgressTest {
-    private static final TopicDescription.Log LEADER = new TopicDescription.Log(100, 190, 200, 1_000);
+    private static final TopicDescription.Log LEADER = TopicDescriptionFixture.log(100, 190, 200, 1_000);
 
     @Test
     void aJoiningReplicaIsMeasuredAgainstTheLeader() {
@@ -28,7 +29,15 @@ class PartitionMoveProgressTest {
     @Test
     void recordsInRemoteStorageAreNotCopied() {
         TopicDescription.Log tiered = new TopicDescription.Log(
-                0, 200, 200, 1_000, 200, Optional.of(new TopicDescription.Remote(100, 150, 1_500)));
+                0,
+                200,
+                200,
+                1_000,
+                200,
+                Optional.of(new TopicDescription.Remote(100, 150, 1_500)),
+                OffsetGaps.NONE,
+                List.of(),
+                Optional.empty());
 
         assertThat(move(List.of(1), Optional.of(tiered), new TopicDescription.Replica(4, 100, 199, 1_000))
                         .joining())
@@ -43,7 +52,7 @@ class PartitionMoveProgressTest {
         assertThat(unled.bytesLeft()).isZero();
         assertThat(move(List.of(1, 4), Optional.empty()).joining())
                 .containsExactly(new PartitionMoveProgress.Joining(4, true, 100, 0));
-        assertThat(move(List.of(1), Optional.of(new TopicDescription.Log(0, 0, 0, 0)))
+        assertThat(move(List.of(1), Optional.of(TopicDescriptionFixture.log(0, 0, 0, 0)))
                         .joining())
                 .as("an empty log")
                 .containsExactly(new PartitionMoveProgress.Joining(4, false, 100, 0));
@@ -57,7 +66,7 @@ class PartitionMoveProgressTest {
             List<Integer> isr, Optional<TopicDescription.Log> log, TopicDescription.Replica... replicas) {
         return PartitionMoveProgress.of(
                 "t",
-                new TopicDescription.Partition(
+                TopicDescriptionFixture.partition(
                         0,
                         1,
                         1,

@@ -10,6 +10,7 @@ import io.lograft.client.queue.QueueKeys;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +23,20 @@ class QueueFindingsTest {
     private static final List<Worker> ONE_WORKER = List.of(new Worker("w1", "", "", List.of("orders"), 0));
 
     private static QueueDescription queue(List<Worker> workers, Progress... partitions) {
-        return new QueueDescription("my q", "", 1, new TreeMap<>(), List.of("orders"), workers, List.of(partitions));
+        return new QueueDescription(
+                "my q",
+                "",
+                1,
+                new TreeMap<>(),
+                List.of("orders"),
+                workers,
+                List.of(partitions),
+                Collections.emptySortedMap(),
+                false);
     }
 
     private static Progress progress(long ready, long oldestAgeMs, Held... holdups) {
-        return new Progress(ORDERS, 0, 99, ready, 0, 0, 0, 0, 0, 0, 0, oldestAgeMs, "", List.of(holdups));
+        return new Progress(ORDERS, 0, 99, ready, 0, 0, 0, 0, 0, 0, 0, oldestAgeMs, "", List.of(holdups), 0);
     }
 
     private static Held paused(byte[] key, long behind) {
@@ -53,7 +63,8 @@ class QueueFindingsTest {
                 List.of("orders"),
                 ONE_WORKER,
                 List.of(),
-                new TreeMap<>(Map.of("retention.ms", "-1", "remote.storage.enable", "true")));
+                new TreeMap<>(Map.of("retention.ms", "-1", "remote.storage.enable", "true")),
+                false);
 
         assertThat(findings(queue))
                 .containsExactly("has a dead-letter topic, dead, that keeps less than its topics do"
@@ -62,7 +73,7 @@ class QueueFindingsTest {
 
     @Test
     void aPartitionThatTheQueueHasNotStartedOnIsNamedUnlessAWorkerIsAboutToStartIt() {
-        Progress recreated = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", List.of());
+        Progress recreated = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", List.of(), 0);
 
         assertThat(findings(queue(List.of(), recreated)))
                 .containsExactly("has not started on orders-0, so the records there are not counted"
@@ -94,7 +105,9 @@ class QueueFindingsTest {
                 new TreeMap<>(),
                 List.of("orders"),
                 List.of(),
-                List.of(progress(5, 900_000, paused(new byte[] {'k'}, 12))));
+                List.of(progress(5, 900_000, paused(new byte[] {'k'}, 12))),
+                Collections.emptySortedMap(),
+                false);
 
         assertThat(QueueFindings.of(queue, NOW_MS))
                 .extracting(Finding::next)
@@ -139,7 +152,7 @@ class QueueFindingsTest {
 
     @Test
     void aPartitionThatDoesNotAnswerLeavesTheSumsUnknown() {
-        Progress silent = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "it has no leader", List.of());
+        Progress silent = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "it has no leader", List.of(), 0);
         QueueDescription queue = queue(ONE_WORKER, progress(3, 0), silent);
         assertThat(QueueJson.summary(queue).counts().lag()).isEmpty();
         assertThat(findings(queue)).containsExactly("is held up in orders-0: it has no leader -> ");

@@ -21,7 +21,7 @@ final class RemoteStorageFindingsTest {
                 FAILURE,
                 isFailing ? Optional.of(NOW.minusSeconds(30L * id)) : Optional.empty(),
                 Duration.ofMinutes(behindMinutes),
-                new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ZERO));
+                new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ZERO, Optional.empty()));
     }
 
     private static StorageStatus status(boolean isUsed, StorageStatus.Broker... brokers) {
@@ -42,7 +42,8 @@ final class RemoteStorageFindingsTest {
 
     @Test
     void backupsThatCannotBeWrittenAreATrouble() {
-        var backups = new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ofMinutes(7));
+        var backups = new StorageStatus.BackupTimes(
+                Optional.empty(), Optional.empty(), Duration.ofMinutes(7), Optional.empty());
         var broker = new StorageStatus.Broker(1, "s3://b", FAILURE, Optional.empty(), Duration.ZERO, backups);
 
         assertThat(sentences(status(true, broker), NOW))

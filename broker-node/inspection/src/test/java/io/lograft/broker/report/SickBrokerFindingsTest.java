@@ -24,12 +24,12 @@ class SickBrokerFindingsTest {
                 new ClusterDescription.Sickness("hung-disk", stage, "d", SICK, Instant.EPOCH);
         ClusterDescription.Broker third = new ClusterDescription.Broker(
                 3, "host", 7400, false, 5, true, false, 1, 0, false, 0, 0, "", false, List.of(hung));
-        return new ClusterDescription("c", 1, 1, List.of(third), 7, 9, List.of(1, 2, 3), 1, 1, 0, 0);
+        return ClusterDescriptionFixture.cluster("c", 1, 1, List.of(third), 7, 9, List.of(1, 2, 3), 1, 1, 0, 0);
     }
 
     private static TopicDescription.Partition partition(
             List<Integer> isr, Optional<TopicDescription.Reassignment> move) {
-        return new TopicDescription.Partition(
+        return TopicDescriptionFixture.partition(
                 0,
                 isr.getFirst(),
                 1,
@@ -38,7 +38,7 @@ class SickBrokerFindingsTest {
                 isr,
                 List.of(),
                 -1,
-                Optional.of(new TopicDescription.Log(0, 9, 9, 90)),
+                Optional.of(TopicDescriptionFixture.log(0, 9, 9, 90)),
                 move,
                 List.of());
     }

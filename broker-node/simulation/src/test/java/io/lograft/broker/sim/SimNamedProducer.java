@@ -103,7 +103,7 @@ final class SimNamedProducer {
         private final PartitionAccumulator accumulator = new PartitionAccumulator(1_024, Compression.NONE, producerId);
         private final PartitionSender sender = new PartitionSender(
                 NAME,
-                new PartitionSenderConfig(5, 0, DELIVERY_MS, ANSWER_MS_MAX, false, true, producerId),
+                new PartitionSenderConfig(5, 0, DELIVERY_MS, ANSWER_MS_MAX, false, true, producerId, 0),
                 accumulator);
         private final NamedProducerFailureTracker stops = new NamedProducerFailureTracker();
         private final Map<Integer, SimNetwork.Pipe> pipes = new HashMap<>();
@@ -246,7 +246,8 @@ final class SimNamedProducer {
                                     done.replicasFlushed(),
                                     done.duplicate())));
                 case ProduceOutcome.Refused refused ->
-                    on(new PartitionSenderEvent.Refused(batch, copy, new Failure(refused.code(), refused.message())));
+                    on(new PartitionSenderEvent.Refused(
+                            batch, copy, new Failure(refused.code(), refused.message()), 0));
             }
         }
     }

@@ -15,12 +15,7 @@ public sealed interface PartitionFetcherEvent {
      *
      * @param follower an in-sync follower in the client's rack, to be read instead of the leader; -1 for none
      */
-    record LeaderIs(int broker, int epoch, int follower) implements PartitionFetcherEvent {
-        /** Creates the event without a follower to read from. */
-        public LeaderIs(int broker, int epoch) {
-            this(broker, epoch, -1);
-        }
-    }
+    record LeaderIs(int broker, int epoch, int follower) implements PartitionFetcherEvent {}
 
     /**
      * Read from this offset on.

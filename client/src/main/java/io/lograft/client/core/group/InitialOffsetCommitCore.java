@@ -60,7 +60,7 @@ public final class InitialOffsetCommitCore {
      */
     public void found(PartitionId partition, long lookup, long offset, List<Effect> effects) {
         if (awaited.remove(partition, lookup)) {
-            found.put(partition, new OffsetCommitEntry(offset, -1, ""));
+            found.put(partition, new OffsetCommitEntry(offset, -1, "", false));
             commit(effects);
         }
     }

@@ -10,8 +10,4 @@ package io.lograft.client.core.group;
  * @param isFirstRecord true if the group has committed nothing, and the coordinator has answered with the partition's
  *     first record, as it does after a failover or a restore
  */
-public record OffsetCommitEntry(long offset, int leaderEpoch, String metadata, boolean isFirstRecord) {
-    public OffsetCommitEntry(long offset, int leaderEpoch, String metadata) {
-        this(offset, leaderEpoch, metadata, false);
-    }
-}
+public record OffsetCommitEntry(long offset, int leaderEpoch, String metadata, boolean isFirstRecord) {}

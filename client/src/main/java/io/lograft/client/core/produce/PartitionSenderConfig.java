@@ -44,29 +44,6 @@ public record PartitionSenderConfig(
         }
     }
 
-    /** Creates a configuration without a minimum linger. */
-    public PartitionSenderConfig(
-            int inFlightMax,
-            long lingerMs,
-            long deliveryTimeoutMs,
-            long suspectAfterMs,
-            boolean isIdempotent,
-            boolean expectsAcks,
-            long namedId) {
-        this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, expectsAcks, namedId, 0);
-    }
-
-    /** Creates a configuration without a minimum linger, for a producer that is not named. */
-    public PartitionSenderConfig(
-            int inFlightMax,
-            long lingerMs,
-            long deliveryTimeoutMs,
-            long suspectAfterMs,
-            boolean isIdempotent,
-            boolean expectsAcks) {
-        this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, expectsAcks, NO_NAME);
-    }
-
     public boolean isNamed() {
         return namedId != NO_NAME;
     }

@@ -35,11 +35,7 @@ public sealed interface PartitionSenderEvent {
      * @param blamedCount how many of its records are at fault; 0 if the refusal is about the whole batch
      */
     record Refused(ProducerBatch batch, long correlationId, Failure failure, int blamedCount)
-            implements PartitionSenderEvent {
-        public Refused(ProducerBatch batch, long correlationId, Failure failure) {
-            this(batch, correlationId, failure, 0);
-        }
-    }
+            implements PartitionSenderEvent {}
 
     /** A leader has reported that all brokers support batches with sequence gaps. */
     record GapsSupported() implements PartitionSenderEvent {

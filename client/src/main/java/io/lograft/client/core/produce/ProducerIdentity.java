@@ -6,8 +6,4 @@ package io.lograft.client.core.produce;
  * @param isTransactional true if this id and epoch belong to one transaction, so that the producer cannot switch to
  *     another id or epoch
  */
-public record ProducerIdentity(long producerId, short epoch, boolean isTransactional) {
-    public ProducerIdentity(long producerId, short epoch) {
-        this(producerId, epoch, false);
-    }
-}
+public record ProducerIdentity(long producerId, short epoch, boolean isTransactional) {}

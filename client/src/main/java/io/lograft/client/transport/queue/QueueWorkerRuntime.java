@@ -10,6 +10,7 @@ import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -298,7 +299,8 @@ public final class QueueWorkerRuntime {
                     leadersByName.put(new TopicPartition(name, number), led.leader());
                     now.put(
                             new PartitionId(topic.id(), number),
-                            new ClientMetadataSnapshot.Partition(led.leader(), led.leaderEpoch()));
+                            new ClientMetadataSnapshot.Partition(
+                                    led.leader(), led.leaderEpoch(), List.of(), OffsetGaps.NONE));
                 }
             });
         }

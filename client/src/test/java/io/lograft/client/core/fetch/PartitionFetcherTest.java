@@ -20,14 +20,14 @@ class PartitionFetcherTest {
         PartitionFetcher later = new PartitionFetcher(null, 2L << 32);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
         for (PartitionFetcher reader : List.of(earlier, later)) {
-            reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+            reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
             reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
         }
         assertThat(effects).hasSize(2).allMatch(PartitionFetcherEffect.Assign.class::isInstance);
         later.on(new PartitionFetcherEvent.Fetched(earlier.number(), 200, 5), 0, effects);
         effects.clear();
 
-        later.on(new PartitionFetcherEvent.LeaderIs(2, 6), 0, effects);
+        later.on(new PartitionFetcherEvent.LeaderIs(2, 6, -1), 0, effects);
 
         assertThat(effects.get(1)).isEqualTo(new PartitionFetcherEffect.Assign(2, 100, 6, -1, later.number()));
     }
@@ -36,10 +36,10 @@ class PartitionFetcherTest {
     void theFailuresOfALeaderDoNotLengthenThePauseAtItsSuccessor() {
         PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.StreamBroken(1, BROKEN), 0, effects);
-        reader.on(new PartitionFetcherEvent.LeaderIs(2, 6), 1, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(2, 6, -1), 1, effects);
         effects.clear();
 
         reader.on(new PartitionFetcherEvent.StreamBroken(2, BROKEN), 1, effects);
@@ -51,7 +51,7 @@ class PartitionFetcherTest {
     void aPositionThatAnotherOneReadUpToNamesTheEpochOfItsLastRecord() {
         PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, 3), 0, effects);
 
         assertThat(effects).containsExactly(new PartitionFetcherEffect.Assign(1, 100, 5, 3, reader.number()));
@@ -62,7 +62,7 @@ class PartitionFetcherTest {
         Failure missing = new Failure(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "the object a.log is missing");
         PartitionFetcher reader = new PartitionFetcher(LogStartOrEnd.LATEST, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
 
         reader.on(new PartitionFetcherEvent.Refused(reader.number(), missing), 0, effects);
@@ -79,7 +79,7 @@ class PartitionFetcherTest {
         Failure damaged = new Failure(ErrorCode.RECORDS_DAMAGED, "offsets 100 to 109 are damaged");
         PartitionFetcher reader = new PartitionFetcher(LogStartOrEnd.LATEST, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
 
         for (long nowMs : List.of(0L, 2_000L, PartitionFetcher.REPORT_AGAIN_MS)) {
@@ -113,7 +113,7 @@ class PartitionFetcherTest {
         Failure failure = isRefused ? new Failure(ErrorCode.NOT_LEADER, "leader is 1, asked of broker 2") : BROKEN;
         PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
 
         for (long nowMs = 0; nowMs <= ConsumerFetchFailureTracker.RECURRING_MS; nowMs += 1_000) {
@@ -154,7 +154,7 @@ class PartitionFetcherTest {
     void aFailureOutlastsShortPausesButNotItsLeader() {
         PartitionFetcher reader = new PartitionFetcher(null, 0);
         List<PartitionFetcherEffect> effects = new ArrayList<>();
-        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(1, 5, -1), 0, effects);
         for (long nowMs = 0; nowMs <= 6_000; nowMs += 2_000) {
             reader.on(new PartitionFetcherEvent.Resume(100), nowMs, effects);
             reader.on(new PartitionFetcherEvent.StreamBroken(1, BROKEN), nowMs, effects);
@@ -162,7 +162,7 @@ class PartitionFetcherTest {
         }
 
         assertThat(reader.readFailure(7_000)).isEqualTo(BROKEN);
-        reader.on(new PartitionFetcherEvent.LeaderIs(2, 6), 7_000, effects);
+        reader.on(new PartitionFetcherEvent.LeaderIs(2, 6, -1), 7_000, effects);
         assertThat(reader.readFailure(7_000)).isNull();
     }
 }

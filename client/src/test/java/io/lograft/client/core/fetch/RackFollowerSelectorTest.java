@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,16 +66,17 @@ class RackFollowerSelectorTest {
     void onlyAnInSyncFollowerIsChosenAndOnlyIfTheLeaderIsElsewhere() {
         ClientMetadataSnapshot view = new ClientMetadataSnapshot(
                 "c", 1, 1, Map.of(1, in(1, "a"), 2, in(2, "b"), 3, in(3, "a"), 4, in(4, "")), Map.of());
-        ClientMetadataSnapshot.Partition partition = new ClientMetadataSnapshot.Partition(1, 5, List.of(3, 2, 1, 4));
+        ClientMetadataSnapshot.Partition partition =
+                new ClientMetadataSnapshot.Partition(1, 5, List.of(3, 2, 1, 4), OffsetGaps.NONE);
 
         assertThat(view.followerIn("b", partition)).isEqualTo(2);
         assertThat(List.of("a", "c", "")).allMatch(rack -> view.followerIn(rack, partition) == -1);
-        assertThat(view.followerIn("b", new ClientMetadataSnapshot.Partition(1, 5, List.of(1, 3))))
+        assertThat(view.followerIn("b", new ClientMetadataSnapshot.Partition(1, 5, List.of(1, 3), OffsetGaps.NONE)))
                 .isEqualTo(-1);
     }
 
     private static ClientMetadataSnapshot.Broker in(int id, String rack) {
-        return new ClientMetadataSnapshot.Broker(id, "localhost", 7400, false, rack);
+        return new ClientMetadataSnapshot.Broker(id, "localhost", 7400, false, rack, Optional.empty(), false);
     }
 
     private PartitionFetcherEffect assignAt(int broker) {

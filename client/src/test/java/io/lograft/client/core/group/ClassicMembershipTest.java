@@ -8,6 +8,7 @@ import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientMetadataSnapshotFixture;
 import io.lograft.client.core.group.GroupMemberEffect.Assign;
 import io.lograft.client.core.group.GroupMemberEffect.Call;
 import io.lograft.client.core.group.GroupMemberEffect.Fail;
@@ -27,6 +28,7 @@ import io.lograft.client.core.group.GroupMemberEvent.Unsubscribed;
 import io.lograft.client.core.group.GroupMemberEvent.ViewChanged;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.ReplacedNames;
 import io.lograft.model.TopicId;
@@ -444,8 +446,11 @@ class ClassicMembershipTest {
     }
 
     private static ClientMetadataSnapshot.Topic topic(String name, TopicId id, int partitions) {
-        return new ClientMetadataSnapshot.Topic(
-                name, id, Collections.nCopies(partitions, new ClientMetadataSnapshot.Partition(1, 1)));
+        return ClientMetadataSnapshotFixture.topic(
+                name,
+                id,
+                Collections.nCopies(
+                        partitions, new ClientMetadataSnapshot.Partition(1, 1, List.of(), OffsetGaps.NONE)));
     }
 
     private List<GroupMemberEffect> on(GroupMemberEvent event) {

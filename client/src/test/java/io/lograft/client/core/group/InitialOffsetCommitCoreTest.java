@@ -119,6 +119,6 @@ class InitialOffsetCommitCoreTest {
     }
 
     private static OffsetCommitEntry at(long offset) {
-        return new OffsetCommitEntry(offset, -1, "");
+        return new OffsetCommitEntry(offset, -1, "", false);
     }
 }

@@ -3,8 +3,11 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientMetadataSnapshotFixture;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collections;
@@ -80,16 +83,20 @@ class LatestOffsetResetResolverTest {
         Map<String, ClientMetadataSnapshot.Topic> topics = new HashMap<>();
         partitionCounts.forEach((name, count) -> topics.put(
                 name,
-                new ClientMetadataSnapshot.Topic(
-                        name, ORDERS, Collections.nCopies(count, new ClientMetadataSnapshot.Partition(1, 1)))));
+                ClientMetadataSnapshotFixture.topic(
+                        name,
+                        ORDERS,
+                        Collections.nCopies(
+                                count, new ClientMetadataSnapshot.Partition(1, 1, List.of(), OffsetGaps.NONE)))));
         return new ClientMetadataSnapshot("cluster", 1, 1, Map.of(), topics);
     }
 
     @Test
     void aPartitionThatCameBetweenTwoRunsIsReadFromItsStart() {
         List<ClientMetadataSnapshot.Partition> four =
-                Collections.nCopies(4, new ClientMetadataSnapshot.Partition(1, 0));
-        beginnings.began(new ClientMetadataSnapshot.Topic("orders", ORDERS, four, Map.of(1, 100L, 2, 300L)));
+                Collections.nCopies(4, new ClientMetadataSnapshot.Partition(1, 0, List.of(), OffsetGaps.NONE));
+        beginnings.began(new ClientMetadataSnapshot.Topic(
+                "orders", new ClientTopicIncarnation(ORDERS, 0, 0), four, Map.of(1, 100L, 2, 300L)));
 
         assertThat(beginnings.of("orders", new PartitionId(ORDERS, 1), 200)).isEqualTo(SeekTarget.writtenSince(200));
         assertThat(beginnings.of("orders", new PartitionId(ORDERS, 2), 200)).isEqualTo(START);

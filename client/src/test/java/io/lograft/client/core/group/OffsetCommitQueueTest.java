@@ -195,6 +195,6 @@ class OffsetCommitQueueTest {
     }
 
     private static OffsetCommitEntry at(long offset) {
-        return new OffsetCommitEntry(offset, -1, "");
+        return new OffsetCommitEntry(offset, -1, "", false);
     }
 }

@@ -3,8 +3,10 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientMetadataSnapshotFixture;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -18,7 +20,7 @@ class PendingAssignmentTrackerTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final PartitionId SECOND = new PartitionId(ORDERS, 1);
-    private static final OffsetCommitEntry AT_7 = new OffsetCommitEntry(7, 0, "");
+    private static final OffsetCommitEntry AT_7 = new OffsetCommitEntry(7, 0, "", false);
 
     private final PendingAssignmentTracker arrivals = new PendingAssignmentTracker();
     private final LatestOffsetResetResolver beginnings = new LatestOffsetResetResolver();
@@ -68,8 +70,11 @@ class PendingAssignmentTrackerTest {
     }
 
     private static ClientMetadataSnapshot view(int partitions) {
-        ClientMetadataSnapshot.Topic orders = new ClientMetadataSnapshot.Topic(
-                "orders", ORDERS, Collections.nCopies(partitions, new ClientMetadataSnapshot.Partition(1, 1)));
+        ClientMetadataSnapshot.Topic orders = ClientMetadataSnapshotFixture.topic(
+                "orders",
+                ORDERS,
+                Collections.nCopies(
+                        partitions, new ClientMetadataSnapshot.Partition(1, 1, List.of(), OffsetGaps.NONE)));
         return new ClientMetadataSnapshot("cluster", 1, 1, Map.of(), Map.of("orders", orders));
     }
 }

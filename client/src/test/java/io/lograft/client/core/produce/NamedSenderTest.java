@@ -23,8 +23,8 @@ class NamedSenderTest {
     private static final long DELIVERY_MS = 1_000;
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.GZIP, ID);
-    private PartitionSender sender =
-            new PartitionSender(PARTITION, new PartitionSenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID), source);
+    private PartitionSender sender = new PartitionSender(
+            PARTITION, new PartitionSenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID, 0), source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
     private boolean hasOwnTime = true;
@@ -251,7 +251,7 @@ class NamedSenderTest {
     void batchesThatWereRefusedBehindABadRecordGoAgainOneByOne() {
         List<ProducerBatch> inFlight = fullBatches(2, 4);
         PartitionSenderEvent late = new PartitionSenderEvent.Refused(
-                inFlight.get(1), inFlight.get(1).correlationId(), new Failure(ErrorCode.LOG_TRUNCATED, "no"));
+                inFlight.get(1), inFlight.get(1).correlationId(), new Failure(ErrorCode.LOG_TRUNCATED, "no"), 0);
         assertThat(sent(refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE)))
                 .extracting(ProducerBatch::previousSequence)
                 .containsExactly(1L);
@@ -312,7 +312,7 @@ class NamedSenderTest {
     }
 
     private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
-        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "no")));
+        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "no"), 0));
     }
 
     private List<PartitionSenderEffect> on(PartitionSenderEvent event) {

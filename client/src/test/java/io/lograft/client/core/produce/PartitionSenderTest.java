@@ -18,13 +18,15 @@ import org.junit.jupiter.api.Test;
 
 class PartitionSenderTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
-    private static final ProducerIdentity FIRST = new ProducerIdentity(7, (short) 0);
-    private static final ProducerIdentity SECOND = new ProducerIdentity(8, (short) 0);
+    private static final ProducerIdentity FIRST = new ProducerIdentity(7, (short) 0, false);
+    private static final ProducerIdentity SECOND = new ProducerIdentity(8, (short) 0, false);
     private static final long DELIVERY_MS = 1_000;
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.NONE);
-    private PartitionSender sender =
-            new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true), source);
+    private PartitionSender sender = new PartitionSender(
+            PARTITION,
+            new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true, PartitionSenderConfig.NO_NAME, 0),
+            source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
 
@@ -98,7 +100,10 @@ class PartitionSenderTest {
                 return source.hasClosed();
             }
         };
-        sender = new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true), racing);
+        sender = new PartitionSender(
+                PARTITION,
+                new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true, PartitionSenderConfig.NO_NAME, 0),
+                racing);
         on(new PartitionSenderEvent.LeaderIs(1, 0));
         on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
         refuse(sent(add("a")).get(0), ErrorCode.OUT_OF_ORDER_SEQUENCE);
@@ -309,7 +314,7 @@ class PartitionSenderTest {
         on(PartitionSenderEvent.Wake.INSTANCE);
 
         List<PartitionSenderEffect> effects = on(new PartitionSenderEvent.Refused(
-                inFlight.get(1), oldCopy, new Failure(ErrorCode.OUT_OF_ORDER_SEQUENCE, "a gap")));
+                inFlight.get(1), oldCopy, new Failure(ErrorCode.OUT_OF_ORDER_SEQUENCE, "a gap"), 0));
 
         assertThat(effects).isEmpty();
         assertThat(sender.unacknowledged()).hasSize(2);
@@ -522,8 +527,10 @@ class PartitionSenderTest {
 
     @Test
     void withAcksNoneABatchIsDoneOnceSent() {
-        PartitionSender unanswered =
-                new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, false), source);
+        PartitionSender unanswered = new PartitionSender(
+                PARTITION,
+                new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, false, PartitionSenderConfig.NO_NAME, 0),
+                source);
         append("a");
         List<PartitionSenderEffect> effects = new ArrayList<>();
         unanswered.on(new PartitionSenderEvent.LeaderIs(1, 0), nowMs, effects);
@@ -535,8 +542,10 @@ class PartitionSenderTest {
 
     @Test
     void withoutIdempotenceOneBatchIsInFlight() {
-        PartitionSender plain =
-                new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, true), source);
+        PartitionSender plain = new PartitionSender(
+                PARTITION,
+                new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, true, PartitionSenderConfig.NO_NAME, 0),
+                source);
         append("a");
         source.close();
         append("b");
@@ -598,7 +607,7 @@ class PartitionSenderTest {
     }
 
     private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
-        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "refused")));
+        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "refused"), 0));
     }
 
     private List<PartitionSenderEffect> on(PartitionSenderEvent event) {

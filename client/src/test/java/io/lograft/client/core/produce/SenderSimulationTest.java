@@ -206,7 +206,7 @@ class SenderSimulationTest {
             Failure failure = new Failure(code, "drawn");
             toClient.get(broker)
                     .add(new Reply(
-                            new PartitionSenderEvent.Refused(message.batch(), message.correlationId(), failure)));
+                            new PartitionSenderEvent.Refused(message.batch(), message.correlationId(), failure, 0)));
         }
 
         private void answer(int broker) {
@@ -286,7 +286,7 @@ class SenderSimulationTest {
                 }
             }
             if (isIdentityAsked) {
-                on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(nextIdentity++, (short) 0)));
+                on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(nextIdentity++, (short) 0, false)));
             }
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.nio.ByteBuffer;
@@ -295,7 +296,7 @@ class QueueWorkerCoreTest {
     }
 
     private static ClientMetadataSnapshot.Partition ledBy(int broker) {
-        return new ClientMetadataSnapshot.Partition(broker, broker);
+        return new ClientMetadataSnapshot.Partition(broker, broker, List.of(), OffsetGaps.NONE);
     }
 
     /** Records with these keys, from offset 0 on. */

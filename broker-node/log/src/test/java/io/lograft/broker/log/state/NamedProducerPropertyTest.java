@@ -47,7 +47,7 @@ final class NamedProducerPropertyTest {
     private static final long ID = NamedProducerId.of("some name");
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final PartitionSenderConfig CONFIG =
-            new PartitionSenderConfig(5, 0, TIMEOUT_MS, 500, false, true, ID);
+            new PartitionSenderConfig(5, 0, TIMEOUT_MS, 500, false, true, ID, 0);
 
     static LongStream seeds() {
         return TestSeeds.of(SEEDS).stream();
@@ -334,7 +334,7 @@ final class NamedProducerPropertyTest {
         }
 
         void refused(ProducerBatch batch, Failure failure) {
-            on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), failure));
+            on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), failure, 0));
         }
 
         private void on(PartitionSenderEvent event) {

@@ -167,7 +167,7 @@ final class SimApplication {
                     && reading.position != UNKNOWN
                     && (commitsAll || reading.position > reading.start)
                     && reading.position != committed.getOrDefault(partition, UNKNOWN)) {
-                points.put(partition, new OffsetCommitEntry(reading.position, 0, ""));
+                points.put(partition, new OffsetCommitEntry(reading.position, 0, "", false));
             }
         });
         if (points.isEmpty()) {

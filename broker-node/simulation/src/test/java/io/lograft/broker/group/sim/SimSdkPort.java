@@ -11,6 +11,7 @@ import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientTopicIncarnation;
 import io.lograft.client.core.group.ClassicGroupRequest;
 import io.lograft.client.core.group.FetchedGroupOffsets;
 import io.lograft.client.core.group.GroupMemberCore;
@@ -22,6 +23,7 @@ import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -56,9 +58,9 @@ abstract class SimSdkPort implements GroupMemberPort {
     void acknowledged(GroupRequest.OffsetCommit offset) {}
 
     static ClientMetadataSnapshot viewOf(int partitionCount) {
-        List<ClientMetadataSnapshot.Partition> partitions =
-                Collections.nCopies(partitionCount, new ClientMetadataSnapshot.Partition(1, 0));
-        ClientMetadataSnapshot.Topic topic = new ClientMetadataSnapshot.Topic(SimTopic.NAME, SimTopic.ID, partitions);
+        List<ClientMetadataSnapshot.Partition> partitions = Collections.nCopies(
+                partitionCount, new ClientMetadataSnapshot.Partition(1, 0, List.of(), OffsetGaps.NONE));
+        ClientMetadataSnapshot.Topic topic = topic(SimTopic.NAME, SimTopic.ID, partitions);
         return new ClientMetadataSnapshot("simulated", partitionCount, 1, Map.of(), Map.of(SimTopic.NAME, topic));
     }
 
@@ -221,7 +223,7 @@ abstract class SimSdkPort implements GroupMemberPort {
             Map<PartitionId, OffsetCommitEntry> points = new HashMap<>();
             Map<PartitionId, Long> committedAtMs = new HashMap<>();
             ((GroupReply.Offsets) reply).offsets().forEach((partition, offset) -> {
-                points.put(partition, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), ""));
+                points.put(partition, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), "", false));
                 committedAtMs.put(partition, offset.committedAtMs());
             });
             boolean isIgnored = process.mutation() == GroupMutation.OFFSETS_NOT_FETCHED;
@@ -266,5 +268,11 @@ abstract class SimSdkPort implements GroupMemberPort {
             }
             done.accept(refusals, null);
         });
+    }
+
+    /** Creates a topic to which no partitions were added. */
+    private static ClientMetadataSnapshot.Topic topic(
+            String name, TopicId id, List<ClientMetadataSnapshot.Partition> partitions) {
+        return new ClientMetadataSnapshot.Topic(name, new ClientTopicIncarnation(id, 0, 0), partitions, Map.of());
     }
 }

@@ -140,7 +140,7 @@ final class SimSlowConsumer extends SimSdkPort {
         Map<PartitionId, OffsetCommitEntry> points = new TreeMap<>();
         positions.forEach((partition, position) -> {
             if (partitions.contains(partition) && position > backlog.committed(partition.partition())) {
-                points.put(partition, new OffsetCommitEntry(position, 0, ""));
+                points.put(partition, new OffsetCommitEntry(position, 0, "", false));
             }
         });
         if (points.isEmpty()) {
