@@ -6,7 +6,7 @@ import java.util.List;
 public final class QuorumDescriptionFixture {
     private QuorumDescriptionFixture() {}
 
-    /** Creates a description without {@code wrongClocks}, for backward compatibility. */
+    /** Creates a description without wrong clocks or conflicts. */
     public static QuorumDescription quorum(
             int leaderId,
             long term,
