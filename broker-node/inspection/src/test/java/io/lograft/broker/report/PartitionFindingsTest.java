@@ -48,8 +48,8 @@ class PartitionFindingsTest {
         TopicDescription topic = new TopicDescription(
                 "orders", new TopicId(1, 2), List.of(partition), Map.of("min.insync.replicas", "" + minimum), false);
         List<ClusterDescription.Broker> brokers = List.of(broker(1, 0), broker(2, 0), broker(3, fullDisks));
-        ClusterDescription cluster =
-                ClusterDescriptionFixture.cluster("c", 1, 1, brokers, MetadataVersion.LATEST, 9, List.of(1), 1, 1, 0, 0);
+        ClusterDescription cluster = ClusterDescriptionFixture.cluster(
+                "c", 1, 1, brokers, MetadataVersion.LATEST, 9, List.of(1), 1, 1, 0, 0);
         List<BrokerFencing> fencing = List.of(fencing(1, false), fencing(2, false), fencing(3, isThirdFenced));
         return PartitionFindings.of(topic, partition, cluster, fencing).stream()
                 .map(finding -> finding.explained(Snapshots.NOW))
