@@ -62,6 +62,7 @@ final class BrokerArchitectureTest {
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("DesiredReplicaState"))
             .or(JavaClass.Predicates.simpleName("Pacer"))
+            .or(HasName.Predicates.name("io.lograft.client.MirrorFinding"))
             .or(HasName.Predicates.nameMatching(
                     ".*\\.(access\\.(AclEvaluator|CallerIdentity)|text\\.TerminalEscaper)(\\$.*)?"))
             .or(HasName.Predicates.nameMatching(".*\\.log\\.(LogFolder(\\$State)?|directory\\.SetAsideLogs\\$Log)"))
@@ -127,7 +128,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule FINDINGS_FOLLOW_FROM_THEIR_SNAPSHOT = noClasses()
             .that()
-            .haveNameMatching(".*\\.report\\.(ClusterFindings?|ClusterHealthDescriber|FindingHistory"
+            .haveNameMatching(".*\\.report\\.(ClusterFindings|Finding|ClusterHealthDescriber|FindingHistory"
                     + "|(Observation|Partition|DamagedReplica|RemoteStorage)Findings)")
             .should()
             .dependOnClassesThat()

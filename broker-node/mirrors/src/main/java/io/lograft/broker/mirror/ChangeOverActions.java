@@ -1,6 +1,7 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicPartition;
@@ -51,20 +52,6 @@ public interface ChangeOverActions {
     record CopiedOffsets(
             Optional<String> blockedReason, Set<String> groups, Map<String, String> refusals, List<String> notes) {}
 
-    /**
-     * A finding of a check.
-     *
-     * @param mayLackSchemas true if it means that records here may name schema ids that this cluster lacks
-     */
-    record Problem(String kind, String text, Effect effect, boolean mayLackSchemas) {
-        /** What a promotion does about a finding that is not accepted. */
-        public enum Effect {
-            CONTINUE,
-            CHECK_AGAIN,
-            REFUSE
-        }
-    }
-
     /** Returns metadata that include every change that {@link #submit} has made. */
     ClusterImage image();
 
@@ -107,10 +94,10 @@ public interface ChangeOverActions {
     void rewind(String group, SortedMap<TopicPartition, Long> offsets);
 
     /** Compares the clusters for these topics, or for all if there are none. It gives up on the source after the time. */
-    List<Problem> check(List<String> topics, Map<String, String> refusedGroups, long limitMs);
+    List<MirrorFinding> check(List<String> topics, Map<String, String> refusedGroups, long limitMs);
 
     /** Returns what the mirror found when it last compared the clusters by itself, or empty if that is not known. */
-    Optional<List<Problem>> lastProblems();
+    Optional<List<MirrorFinding>> lastFindings();
 
     /** Keeps this cluster's registry from giving ids, until an operator ends that. They then jump so many times. */
     void pauseSchemaIds(int jumpCount);

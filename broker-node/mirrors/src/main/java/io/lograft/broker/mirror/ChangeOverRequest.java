@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.ChangeOverActions.Problem.Effect;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
@@ -51,29 +51,29 @@ public record ChangeOverRequest(
     }
 
     /** Returns why these findings stop a promotion, or empty if the request accepts all of them. */
-    Optional<String> refusalOf(List<ChangeOverActions.Problem> problems) {
-        List<ChangeOverActions.Problem> open = unaccepted(problems);
+    Optional<String> refusalOf(List<MirrorFinding> findings) {
+        List<MirrorFinding> open = unaccepted(findings);
         if (open.isEmpty()) {
             return Optional.empty();
         }
         String text = open.stream()
-                .map(problem -> problem.kind() + " (" + problem.text() + ")")
+                .map(finding -> finding.kind() + " (" + finding.problem() + "; " + finding.cure() + ")")
                 .collect(Collectors.joining(", "));
         return Optional.of("the check has found "
                 + (text.length() <= FINDINGS_CHARS_MAX ? text : text.substring(0, FINDINGS_CHARS_MAX) + "...")
                 + ". \"" + ShellCommand.lograft("mirror check").argument(mirror) + "\" shows all findings. To promote"
                 + " in spite of them, add --accept "
-                + open.stream().map(ChangeOverActions.Problem::kind).distinct().collect(Collectors.joining(",")));
+                + open.stream().map(MirrorFinding::kind).distinct().collect(Collectors.joining(",")));
     }
 
     /** Returns true if a part of the source could not be compared, and the request does not accept that. */
-    boolean needsAnotherCheck(List<ChangeOverActions.Problem> problems) {
-        return unaccepted(problems).stream().anyMatch(problem -> problem.effect() == Effect.CHECK_AGAIN);
+    boolean needsAnotherCheck(List<MirrorFinding> findings) {
+        return unaccepted(findings).stream().anyMatch(FindingKind.NOT_COMPARED::matches);
     }
 
-    private List<ChangeOverActions.Problem> unaccepted(List<ChangeOverActions.Problem> problems) {
-        return problems.stream()
-                .filter(problem -> problem.effect() != Effect.CONTINUE && !accepted.contains(problem.kind()))
+    private List<MirrorFinding> unaccepted(List<MirrorFinding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.isSerious() && !accepted.contains(finding.kind()))
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package io.lograft.broker.mirror;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.mirror.ChangeOverActions.Access;
-import io.lograft.broker.mirror.ChangeOverActions.Problem;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress.Step;
@@ -116,9 +116,9 @@ public final class MirrorChangeOver {
             if (asksSource) {
                 Map<String, String> refusedGroups = copyOffsetsAndAcls();
                 awaitDeletions();
-                List<Problem> accepted = checkClusters(refusedGroups);
+                List<MirrorFinding> accepted = checkClusters(refusedGroups);
                 checkSourceUnchanged();
-                if (accepted.stream().anyMatch(Problem::mayLackSchemas)) {
+                if (accepted.stream().anyMatch(FindingKind::mayLackSchemas)) {
                     pauseSchemaIds();
                 }
             } else if (request.isFailover()) {
@@ -338,14 +338,14 @@ public final class MirrorChangeOver {
      * Gives the attempt up at a serious finding that the request does not accept, and returns the other findings. An
      * incomplete comparison is repeated until the deadline.
      */
-    private List<Problem> checkClusters(Map<String, String> refusedGroups) {
+    private List<MirrorFinding> checkClusters(Map<String, String> refusedGroups) {
         while (true) {
-            List<Problem> problems = retries.call(() -> actions.check(
+            List<MirrorFinding> findings = retries.call(() -> actions.check(
                     request.topics(), refusedGroups, Math.max(CHECK_MS_MIN, request.deadlineMs() - actions.nowMs())));
-            Optional<String> refusal = request.refusalOf(problems);
-            if (!request.needsAnotherCheck(problems)) {
+            Optional<String> refusal = request.refusalOf(findings);
+            if (!request.needsAnotherCheck(findings)) {
                 retries.requireNone(refusal);
-                return problems;
+                return findings;
             }
             retries.pauseUnlessLate(refusal.orElseThrow());
         }
@@ -369,8 +369,8 @@ public final class MirrorChangeOver {
     private void keepSchemaIdsOfSource() {
         if (!mirror.source().registryUrl().isEmpty()) {
             skipSchemaIds();
-        } else if (actions.lastProblems()
-                .map(problems -> problems.stream().anyMatch(Problem::mayLackSchemas))
+        } else if (actions.lastFindings()
+                .map(findings -> findings.stream().anyMatch(FindingKind::mayLackSchemas))
                 .orElse(true)) {
             pauseSchemaIds();
         }

@@ -2,9 +2,8 @@ package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.mirror.ChangeOverActions.Problem;
-import io.lograft.broker.mirror.ChangeOverActions.Problem.Effect;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
@@ -18,10 +17,11 @@ import org.junit.jupiter.api.Test;
 
 /** What a change-over does about serious findings. The mirror copies no schemas. */
 final class ChangeOverFindingsTest {
-    private static final Problem SCHEMAS =
-            new Problem("schemas-not-copied", "the mirror copies no schemas", Effect.REFUSE, true);
-    private static final Problem DENIALS = new Problem("denials-missing", "eve may read here", Effect.REFUSE, false);
-    private static final Problem UNREAD = new Problem("not-compared", "no answer", Effect.CHECK_AGAIN, false);
+    private static final MirrorFinding SCHEMAS =
+            FindingKind.SCHEMAS_NOT_COPIED.finding(List.of(), "the mirror copies no schemas", "fix it");
+    private static final MirrorFinding DENIALS =
+            FindingKind.DENIALS_MISSING.finding(List.of(), "eve may read here", "fix it");
+    private static final MirrorFinding UNREAD = FindingKind.NOT_COMPARED.finding(List.of(), "no answer", "fix it");
 
     private final ModelChangeOver model = new ModelChangeOver(Mirror.Selection.ALL, "");
 
@@ -32,7 +32,7 @@ final class ChangeOverFindingsTest {
 
     @Test
     void aPromotionChecksTheFrozenSourceAndLeavesItAsItWasIfItRefuses() {
-        model.problems = Optional.of(List.of(SCHEMAS, DENIALS));
+        model.findings = Optional.of(List.of(SCHEMAS, DENIALS));
         model.accepted = Set.of(SCHEMAS.kind());
         ModelChangeOver.Run run = model.promote().until(Action.CHECK);
         assertThat(model.frozen).containsExactly("a", "b");
@@ -47,7 +47,7 @@ final class ChangeOverFindingsTest {
 
     @Test
     void acceptedSchemasPauseTheIdsBeforeTheTopicsAreWritable() {
-        model.problems = Optional.of(List.of(SCHEMAS, DENIALS));
+        model.findings = Optional.of(List.of(SCHEMAS, DENIALS));
         model.accepted = Set.of(SCHEMAS.kind(), DENIALS.kind());
         ModelChangeOver.Run run = model.promote().until(Action.COMPLETE);
 
@@ -65,7 +65,7 @@ final class ChangeOverFindingsTest {
 
     @Test
     void aFindingThatIsNotSeriousPausesTheIdsWithoutARefusal() {
-        model.problems = Optional.of(List.of(new Problem("schemas-in-topic", "in _schemas", Effect.CONTINUE, true)));
+        model.findings = Optional.of(List.of(FindingKind.SCHEMAS_IN_TOPIC.finding(List.of(), "in _schemas", "fix it")));
 
         model.promote().notes();
 
@@ -94,20 +94,20 @@ final class ChangeOverFindingsTest {
 
     @Test
     void anIncompleteComparisonIsRepeatedUntilTheDeadline() {
-        model.problems = Optional.of(List.of(UNREAD));
+        model.findings = Optional.of(List.of(UNREAD));
         assertThat(model.promote().failure()).hasMessageContainingAll("no answer", "--accept not-compared");
 
         ModelChangeOver.Run run = model.promote().until(Action.CHECK).until(Action.SLEEP);
-        model.problems = Optional.of(List.of());
+        model.findings = Optional.of(List.of());
         run.notes();
 
         assertThat(model.states()).containsOnly(TopicLink.State.PROMOTED);
     }
 
-    private static boolean pausesIds(Optional<List<Problem>> problems) {
+    private static boolean pausesIds(Optional<List<MirrorFinding>> findings) {
         ModelChangeOver lost = new ModelChangeOver(Mirror.Selection.ALL, "");
         lost.isSourceDown = true;
-        lost.problems = problems;
+        lost.findings = findings;
         lost.failOver().notes();
         assertThat(lost.states()).containsOnly(TopicLink.State.FAILED_OVER);
         return lost.dueSchemaJumpCount > 0;

@@ -9,6 +9,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
@@ -63,7 +64,7 @@ final class ModelChangeOver {
     Set<String> accepted = Set.of();
 
     /** Empty if the mirror has not compared the clusters by itself. */
-    Optional<List<ChangeOverActions.Problem>> problems = Optional.of(List.of());
+    Optional<List<MirrorFinding>> findings = Optional.of(List.of());
 
     long start;
     Set<String> copiedGroups = Set.of();
@@ -381,14 +382,14 @@ final class ModelChangeOver {
         }
 
         @Override
-        public List<Problem> check(List<String> topics, Map<String, String> refusals, long limitMs) {
+        public List<MirrorFinding> check(List<String> topics, Map<String, String> refusals, long limitMs) {
             checkedRefusals = refusals;
-            return atSource(Action.CHECK, () -> problems.orElse(List.of()));
+            return atSource(Action.CHECK, () -> findings.orElse(List.of()));
         }
 
         @Override
-        public Optional<List<Problem>> lastProblems() {
-            return problems;
+        public Optional<List<MirrorFinding>> lastFindings() {
+            return findings;
         }
 
         @Override

@@ -9,8 +9,9 @@ import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirroredAcls;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.model.Amount;
@@ -35,11 +36,10 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     static final long LOST_WRITE_MS = 3_600_000;
 
     /** Returns the findings for a cluster that lets everybody do everything. */
-    public static Stream<ChangeOverFinding> ofOpenCluster(SourceAccess source) {
+    public static Stream<MirrorFinding> ofOpenCluster(SourceAccess source) {
         return source.rules().isEmpty()
                 ? Stream.empty()
-                : Stream.of(new ChangeOverFinding(
-                        Kind.ACLS_NOT_ENFORCED,
+                : Stream.of(FindingKind.ACLS_NOT_ENFORCED.finding(
                         List.of(),
                         "the source has " + Amount.of(source.rules().size(), "ACL")
                                 + ", but this cluster is open to all",
@@ -47,7 +47,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     /** Names the rights to write that the mirror has taken away within the last hour. It does not need the source. */
-    public static Stream<ChangeOverFinding> ofLostWrites(CheckedTopics topics, long wallMs) {
+    public static Stream<MirrorFinding> ofLostWrites(CheckedTopics topics, long wallMs) {
         List<AccessRule> lost = topics
                 .image()
                 .mirrors()
@@ -64,15 +64,14 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         List<String> commands = lost.stream()
                 .map(rule -> command(rule.isDeny() ? "revoke" : "grant", rule))
                 .toList();
-        return ChangeOverFinding.about(
-                Kind.WRITES_REVOKED,
+        return FindingKind.WRITES_REVOKED.about(
                 lost,
                 "within the last hour, the mirror has copied the loss of a right to write, by removing or adding these ACLs",
                 "if that was meant only for the source, run: " + String.join("; ", commands));
     }
 
     /** Takes the source's groups that read the topics. */
-    public Stream<ChangeOverFinding> all(Collection<String> groups) {
+    public Stream<MirrorFinding> all(Collection<String> groups) {
         List<AccessRule> rules = relevantRules();
         List<AccessRule> missing =
                 rules.stream().filter(rule -> !isInEffect(rule)).toList();
@@ -83,18 +82,11 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                 .filter(rule -> rule.isDeny() && !mayFenceSource(rule))
                 .toList();
         return Stream.of(
-                        ChangeOverFinding.about(
-                                Kind.ACLS_MISSING,
-                                grants,
-                                "these ACLs of the source do not apply here",
-                                cureOf(grants, fences)),
-                        ChangeOverFinding.about(
-                                Kind.DENIALS_MISSING,
-                                denials,
-                                "these denials of the source do not apply here",
-                                cureOf(denials, fences)),
-                        ChangeOverFinding.about(
-                                Kind.WRITES_DENIED_AT_SOURCE,
+                        FindingKind.ACLS_MISSING.about(
+                                grants, "these ACLs of the source do not apply here", cureOf(grants, fences)),
+                        FindingKind.DENIALS_MISSING.about(
+                                denials, "these denials of the source do not apply here", cureOf(denials, fences)),
+                        FindingKind.WRITES_DENIED_AT_SOURCE.about(
                                 fences,
                                 "these denials apply only at the source",
                                 "that is right if they only keep producers away from the source; otherwise "
@@ -204,20 +196,19 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         return (rule.isDeny() ? fromHost.flag("--deny") : fromHost).toString();
     }
 
-    private Stream<ChangeOverFinding> missingUsers() {
+    private Stream<MirrorFinding> missingUsers() {
         List<AccessEntry> missing = source.entries().stream()
                 .filter(entry -> entry instanceof StoredPassword || entry instanceof RoleMember)
                 .filter(entry -> !topics.image().access().containsKey(entry.key()))
                 .toList();
-        return ChangeOverFinding.about(
-                Kind.USERS_MISSING,
+        return FindingKind.USERS_MISSING.about(
                 missing,
                 "these passwords and members of roles are not here",
                 "wait for the mirror's next round, and see the notes of \"" + topics.command("describe")
                         + "\"; or add them with \"lograft security user add\" and \"lograft security role add\"");
     }
 
-    private Stream<ChangeOverFinding> usersWithoutLogin(List<AccessRule> grants) {
+    private Stream<MirrorFinding> usersWithoutLogin(List<AccessRule> grants) {
         List<String> principals =
                 grants.stream().map(AccessRule::principal).distinct().sorted().toList();
         Map<Boolean, List<String>> byDoubt = principals.stream()
@@ -231,23 +222,20 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
                 .map(member -> Names.ROLE + ((RoleMember) member).role())
                 .collect(Collectors.toSet());
         return Stream.of(
-                        ChangeOverFinding.aboutEach(
-                                Kind.USERS_MISSING,
+                        FindingKind.USERS_MISSING.aboutEach(
                                 byDoubt.get(false),
                                 "these users have ACLs at the source, but no password here",
                                 name -> "run \""
                                         + ShellCommand.lograft("security user add")
                                                 .argument(name)
                                         + "\", or \"lograft security user import\" for Kafka's JAAS file"),
-                        ChangeOverFinding.about(
-                                Kind.USERS_MISSING,
+                        FindingKind.USERS_MISSING.about(
                                 principals.stream()
                                         .filter(name -> name.startsWith(Names.ROLE) && !withMembers.contains(name))
                                         .toList(),
                                 "these roles have ACLs at the source, but no members here",
                                 "add them with \"lograft security role add\", or let the mirror copy them with --access users"),
-                        ChangeOverFinding.about(
-                                Kind.USERS_UNVERIFIED,
+                        FindingKind.USERS_UNVERIFIED.about(
                                 byDoubt.get(true),
                                 "these users have no password here",
                                 "make sure that this cluster trusts their certificates, tokens or tickets, or run \"lograft security user add\""))
@@ -255,7 +243,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
     }
 
     /** At the source, any ACL closes a topic or group. Here, it takes one that allows reading or writing to open it. */
-    private Stream<ChangeOverFinding> openResources(Collection<String> groups) {
+    private Stream<MirrorFinding> openResources(Collection<String> groups) {
         if (!source.isOpenWithoutAcl()) {
             return Stream.empty();
         }
@@ -273,8 +261,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         List<AccessRule> ofGroups = deciding.stream()
                 .filter(rule -> rule.resource().type() == Resource.Type.GROUP)
                 .toList();
-        return ChangeOverFinding.about(
-                Kind.OPEN_AT_SOURCE,
+        return FindingKind.OPEN_AT_SOURCE.about(
                 Stream.concat(
                                 topics.links().keySet().stream()
                                         .map(Resource::topic)

@@ -1,7 +1,8 @@
 package io.lograft.broker.mirror.check;
 
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.SourceClusterClient;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -26,34 +27,33 @@ import java.util.stream.Stream;
  */
 public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerSettings here) {
     /** A setting whose negative value means no limit, and what follows if it is lower here. */
-    private record Limit(Setting<?> setting, Kind kind, String consequence) {}
+    private record Limit(Setting<?> setting, FindingKind kind, String consequence) {}
 
     private static final List<Limit> LIMITS = List.of(
             new Limit(
                     GroupSettingTable.OFFSETS_RETENTION_MINUTES,
-                    Kind.RETENTION_SHORTER,
+                    FindingKind.RETENTION_SHORTER,
                     "the offsets of idle groups expire earlier"),
             new Limit(
                     RetentionSettingTable.RETENTION_MS,
-                    Kind.RETENTION_SHORTER,
+                    FindingKind.RETENTION_SHORTER,
                     "topics that are created here keep their records for less time"),
             new Limit(
                     RetentionSettingTable.RETENTION_BYTES,
-                    Kind.RETENTION_SHORTER,
+                    FindingKind.RETENTION_SHORTER,
                     "topics that are created here keep fewer records"),
             new Limit(
                     ProducedRecordSettingTable.MESSAGE_BYTES_MAX,
-                    Kind.SETTING_DIFFERS,
+                    FindingKind.SETTING_DIFFERS,
                     "topics that are created here refuse larger batches"),
             new Limit(
                     TransactionSettingTable.TRANSACTION_TIMEOUT_MAX,
-                    Kind.SETTING_DIFFERS,
+                    FindingKind.SETTING_DIFFERS,
                     "producers that ask for a longer timeout are refused"));
 
-    public Stream<ChangeOverFinding> all() {
+    public Stream<MirrorFinding> all() {
         if (!source.refusal().isEmpty()) {
-            return Stream.of(new ChangeOverFinding(
-                    Kind.SETTING_DIFFERS,
+            return Stream.of(FindingKind.SETTING_DIFFERS.finding(
                     List.of(),
                     "the brokers' settings could not be compared: " + source.refusal(),
                     "at the source, give the mirror's user DescribeConfigs on the cluster"));
@@ -65,7 +65,7 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
                 .flatMap(Function.identity());
     }
 
-    private Optional<ChangeOverFinding> lower(Limit limit) {
+    private Optional<MirrorFinding> lower(Limit limit) {
         return atSource(limit.setting())
                 .filter(there -> there.matches("-?[0-9]{1,19}"))
                 .filter(there ->
@@ -106,26 +106,31 @@ public record BrokerSettingFindings(SourceClusterClient.Settings source, BrokerS
         return Optional.ofNullable(source.values().get(key)).filter(value -> !value.isEmpty());
     }
 
-    private Optional<ChangeOverFinding> cleanupPolicy() {
+    private Optional<MirrorFinding> cleanupPolicy() {
         Setting<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY;
         return atSource(policy)
                 .filter(there -> !here.get(policy).stream().allMatch(there::contains))
                 .map(there -> finding(
-                        Kind.RETENTION_SHORTER, policy, there, "topics that are created here lose other records"));
+                        FindingKind.RETENTION_SHORTER,
+                        policy,
+                        there,
+                        "topics that are created here lose other records"));
     }
 
-    private Optional<ChangeOverFinding> creation() {
+    private Optional<MirrorFinding> creation() {
         Setting<Boolean> creates = TopicSettingTable.CREATES_TOPICS;
         return atSource(creates)
                 .filter(there -> Boolean.parseBoolean(there) && !here.get(creates))
                 .map(there -> finding(
-                        Kind.SETTING_DIFFERS, creates, there, "clients cannot use a topic before it is created"));
+                        FindingKind.SETTING_DIFFERS,
+                        creates,
+                        there,
+                        "clients cannot use a topic before it is created"));
     }
 
-    private ChangeOverFinding finding(Kind kind, Setting<?> setting, String there, String consequence) {
+    private MirrorFinding finding(FindingKind kind, Setting<?> setting, String there, String consequence) {
         String assignment = setting.key() + "=" + there;
-        return new ChangeOverFinding(
-                kind,
+        return kind.finding(
                 List.of(setting.key()),
                 setting.key() + " is " + there + " at the source and "
                         + own(setting).orElse("not set") + " here, so " + consequence,

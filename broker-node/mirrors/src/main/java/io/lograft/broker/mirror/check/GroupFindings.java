@@ -1,11 +1,12 @@
 package io.lograft.broker.mirror.check;
 
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.StreamsChangelogs;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> source) {
 
     /** {@code refusals} says why the mirror could not copy the offsets of some groups. */
-    public Stream<ChangeOverFinding> all(MirrorLocalOffsets here, Map<String, String> refusals) {
+    public Stream<MirrorFinding> all(MirrorLocalOffsets here, Map<String, String> refusals) {
         MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
         List<String> readers = named(this::readsTopics);
         List<String> selected = selected();
@@ -34,8 +35,7 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                 .filter(name -> source.get(name).kind() == GroupState.Kind.QUEUE)
                 .toList();
         return Stream.of(
-                        ChangeOverFinding.about(
-                                Kind.OFFSETS_NOT_COPIED,
+                        FindingKind.OFFSETS_NOT_COPIED.about(
                                 named(group -> group.kind() == GroupState.Kind.FORBIDDEN).stream()
                                         .filter(filter::selectsGroup)
                                         .toList(),
@@ -43,18 +43,16 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                                 "at the source, give the mirror's user Describe on them, and for share groups DescribeConfigs too"),
                         selected.stream()
                                 .filter(refusals::containsKey)
-                                .limit(ChangeOverFinding.SUBJECTS_MAX)
+                                .limit(FindingKind.SUBJECTS_MAX)
                                 .map(name -> refused(name, refusals.get(name))),
                         ofQueues(queues),
-                        ChangeOverFinding.about(
-                                Kind.GROUPS_LEFT_OUT,
+                        FindingKind.GROUPS_LEFT_OUT.about(
                                 readers.stream()
                                         .filter(name -> !filter.selectsGroup(name))
                                         .toList(),
                                 "the mirror's patterns leave out these groups, which read its topics",
                                 "before they start here, set their offsets with \"lograft group reset-offsets\""),
-                        ChangeOverFinding.about(
-                                Kind.GROUPS_AT_SOURCE,
+                        FindingKind.GROUPS_AT_SOURCE.about(
                                 selected.stream()
                                         .filter(name -> source.get(name).hasMembers())
                                         .toList(),
@@ -68,11 +66,10 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
      * Finds the changelogs that the mirror leaves out although it copies their application's offsets. That application
      * would continue with empty stores, and no marked changelog would make it wait.
      */
-    public Stream<ChangeOverFinding> ofChangelogs(SourceClusterMetadata view) {
+    public Stream<MirrorFinding> ofChangelogs(SourceClusterMetadata view) {
         List<String> selected = selected();
         TopicFindings ofTopics = new TopicFindings(topics);
-        return ChangeOverFinding.aboutEach(
-                Kind.CHANGELOG_NOT_COPIED,
+        return FindingKind.CHANGELOG_NOT_COPIED.aboutEach(
                 ofTopics.unselected(view)
                         .map(SourceClusterMetadata.Topic::name)
                         .filter(StreamsChangelogs::isChangelog)
@@ -109,15 +106,14 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                 .anyMatch(partition -> topics.links().containsKey(partition.topic()));
     }
 
-    private static ChangeOverFinding refused(String group, String reason) {
-        return new ChangeOverFinding(
-                Kind.OFFSETS_NOT_COPIED,
+    private static MirrorFinding refused(String group, String reason) {
+        return FindingKind.OFFSETS_NOT_COPIED.finding(
                 List.of(group),
                 "the offsets of " + TopicNameAndConfigValidator.abbreviate(group) + " are not copied: " + reason,
                 "fix that; if another group or queue has its name here, delete that one");
     }
 
-    private Stream<ChangeOverFinding> ofQueues(List<String> queues) {
+    private Stream<MirrorFinding> ofQueues(List<String> queues) {
         return queues.stream()
                 .flatMap(
                         name ->
@@ -127,16 +123,15 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                                                 source.get(name).settings())
                                         .stream()
                                         .map(
-                                                note -> new ChangeOverFinding(
-                                                        Kind.QUEUE_INCOMPLETE,
+                                                note -> FindingKind.QUEUE_INCOMPLETE.finding(
                                                         List.of(name),
                                                         note,
                                                         "fix that at the source, or after the change-over with \"lograft queue alter\"")))
-                .limit(ChangeOverFinding.SUBJECTS_MAX);
+                .limit(FindingKind.SUBJECTS_MAX);
     }
 
     /** The mirror no longer changes these offsets, so the source's group has gone on without them. */
-    private Stream<ChangeOverFinding> behind(MirrorLocalOffsets here) {
+    private Stream<MirrorFinding> behind(MirrorLocalOffsets here) {
         boolean areAllMirrored = MirrorOwnership.promotedTopics(
                         topics.image(), topics.mirror().name())
                 .isEmpty();
@@ -149,8 +144,7 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                         .isPresent())
                 .map(offset -> offset.group().name())
                 .toList();
-        return ChangeOverFinding.about(
-                Kind.GROUPS_BEHIND,
+        return FindingKind.GROUPS_BEHIND.about(
                 groups,
                 "these groups are further at the source than here, and would repeat that work",
                 "to avoid that, reset them here to the source's offsets"

@@ -4,8 +4,9 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.SourceClusterClient.Producer;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -30,7 +31,7 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
     private static final long WRITING_MS = 30_000;
 
     /** Compares the source's high watermarks at two times, a few seconds apart. */
-    public Stream<ChangeOverFinding> ofMirrored(Map<TopicPartition, Long> before, ChangeOverActions.SourceEnds now) {
+    public Stream<MirrorFinding> ofMirrored(Map<TopicPartition, Long> before, ChangeOverActions.SourceEnds now) {
         SortedSet<String> written = now.highWatermarks().entrySet().stream()
                 .filter(end -> !end.getValue().equals(before.get(end.getKey()))
                         || !end.getValue().equals(now.stableOffsets().get(end.getKey())))
@@ -43,32 +44,31 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .filter(name -> topics.isMirrored(name) && !written.contains(name))
                 .collect(Collectors.toCollection(TreeSet::new));
         return Stream.concat(
-                ChangeOverFinding.about(
-                                Kind.PRODUCERS_WRITING,
+                FindingKind.PRODUCERS_WRITING
+                        .about(
                                 written,
                                 "producers still write to these topics at the source",
                                 "stop them before you promote the mirror")
-                        .map(finding -> finding.followedBy(who(written, WRITING_MS))),
-                ChangeOverFinding.about(
-                        Kind.PRODUCERS_RECENT,
+                        .map(finding -> followedBy(finding, who(written, WRITING_MS))),
+                FindingKind.PRODUCERS_RECENT.about(
                         recent,
                         "nothing is written at the source now, but within the last five minutes producers have written to",
                         "make sure that they are stopped before you promote the mirror"));
     }
 
     /** Finds the records that the source has beyond those that were copied before the change-over. */
-    public Stream<ChangeOverFinding> ofPromoted(Map<TopicPartition, Long> ends) {
+    public Stream<MirrorFinding> ofPromoted(Map<TopicPartition, Long> ends) {
         SortedSet<String> written = ends.entrySet().stream()
                 .filter(end -> !topics.isMirrored(end.getKey().topic()) && end.getValue() > copiedEnd(end.getKey()))
                 .map(end -> end.getKey().topic())
                 .collect(Collectors.toCollection(TreeSet::new));
-        return ChangeOverFinding.about(
-                        Kind.RECORDS_LEFT_BEHIND,
+        return FindingKind.RECORDS_LEFT_BEHIND
+                .about(
                         written,
                         "the source has records that were not copied before the change-over, in",
                         "stop its producers, and write those records here again; \"" + topics.command("describe")
                                 + "\" shows under END where they begin")
-                .map(finding -> finding.followedBy(who(written, RECENT_MS)));
+                .map(finding -> followedBy(finding, who(written, RECENT_MS)));
     }
 
     private long copiedEnd(TopicPartition partition) {
@@ -93,9 +93,12 @@ public record ProducerFindings(CheckedTopics topics, List<Producer> producers, L
                 .distinct()
                 .sorted()
                 .toList();
-        return (ids.isEmpty() ? "" : ". The writers have " + ChangeOverFinding.listed(ids))
-                + (users.isEmpty()
-                        ? ""
-                        : ". The source's ACLs let " + ChangeOverFinding.listed(users) + " write there");
+        return (ids.isEmpty() ? "" : ". The writers have " + FindingKind.listed(ids))
+                + (users.isEmpty() ? "" : ". The source's ACLs let " + FindingKind.listed(users) + " write there");
+    }
+
+    private static MirrorFinding followedBy(MirrorFinding finding, String sentences) {
+        return new MirrorFinding(
+                finding.kind(), finding.isSerious(), finding.subjects(), finding.problem() + sentences, finding.cure());
     }
 }

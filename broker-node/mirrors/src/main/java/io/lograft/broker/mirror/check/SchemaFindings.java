@@ -1,7 +1,8 @@
 package io.lograft.broker.mirror.check;
 
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ public record SchemaFindings(CheckedTopics topics) {
      * For a mirror without a registry. Kafka's protocol shows only whether the source has a registry's topic. A registry
      * whose topic is copied can move here with it, but the built-in one lacks its schemas even then.
      */
-    public Stream<ChangeOverFinding> withoutRegistry(SourceClusterMetadata source) {
+    public Stream<MirrorFinding> withoutRegistry(SourceClusterMetadata source) {
         if (isSettled()) {
             return Stream.empty();
         }
@@ -26,13 +27,11 @@ public record SchemaFindings(CheckedTopics topics) {
                 .filter(name -> source.topics().containsKey(name))
                 .collect(Collectors.partitioningBy(this::isCopied));
         return Stream.concat(
-                ChangeOverFinding.about(
-                        Kind.SCHEMAS_NOT_COPIED,
+                FindingKind.SCHEMAS_NOT_COPIED.about(
                         byIsCopied.get(false),
                         "the mirror copies no schemas, but a registry keeps some in the source's topic",
                         "create the mirror with --schema-registry URL, or copy them with \"lograft schema import\" and accept this"),
-                ChangeOverFinding.about(
-                        Kind.SCHEMAS_IN_TOPIC,
+                FindingKind.SCHEMAS_IN_TOPIC.about(
                         byIsCopied.get(true),
                         "the built-in registry lacks the schemas that another registry keeps in the copied topic",
                         "move that registry here, or copy its schemas with \"lograft schema import\""));
@@ -55,11 +54,10 @@ public record SchemaFindings(CheckedTopics topics) {
     }
 
     /** {@code notes} are those of a copy of the source's registry. */
-    public Stream<ChangeOverFinding> ofCopy(List<String> notes) {
+    public Stream<MirrorFinding> ofCopy(List<String> notes) {
         return notes.stream()
-                .limit(ChangeOverFinding.SUBJECTS_MAX)
-                .map(note -> new ChangeOverFinding(
-                        Kind.SCHEMAS_NOT_COPIED,
+                .limit(FindingKind.SUBJECTS_MAX)
+                .map(note -> FindingKind.SCHEMAS_NOT_COPIED.finding(
                         List.of(),
                         "the copy of the source's registry is incomplete: " + note,
                         "fix that at the source's registry, or register those schemas here after the change-over"));

@@ -1,10 +1,11 @@
 package io.lograft.broker.mirror.check;
 
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorTopicSelector;
 import io.lograft.model.ShellCommand;
@@ -25,7 +26,7 @@ public record TopicFindings(CheckedTopics topics) {
     private static final long LAG_MS_MAX = 5_000;
 
     /** {@code uncopied} has the selected topics that the mirror cannot copy, and {@code plans} all selected ones. */
-    public Stream<ChangeOverFinding> ofTopics(
+    public Stream<MirrorFinding> ofTopics(
             SourceClusterMetadata source,
             SortedMap<String, MirrorTopicPlan> plans,
             SortedMap<String, MirrorTopicPlan.Skip> uncopied) {
@@ -37,13 +38,11 @@ public record TopicFindings(CheckedTopics topics) {
                 .toList();
         return Stream.of(
                         failed.stream().limit(SINGLE_FINDINGS_MAX).map(name -> notCopied(name, uncopied.get(name))),
-                        ChangeOverFinding.about(
-                                Kind.TOPIC_NOT_COPIED,
+                        FindingKind.TOPIC_NOT_COPIED.about(
                                 failed.stream().skip(SINGLE_FINDINGS_MAX).toList(),
                                 "these topics are not copied either",
                                 "to see why, add --topic NAME"),
-                        ChangeOverFinding.about(
-                                Kind.TOPIC_NOT_COPIED,
+                        FindingKind.TOPIC_NOT_COPIED.about(
                                 fresh,
                                 "these topics of the source are not here yet",
                                 topics.hasEnded()
@@ -51,13 +50,12 @@ public record TopicFindings(CheckedTopics topics) {
                                         : "wait until the mirror has created them, which a promotion also does"),
                         deleted(source),
                         givenUp(source),
-                        topics.isWholeMirror() ? leftOut(source) : Stream.<ChangeOverFinding>empty())
+                        topics.isWholeMirror() ? leftOut(source) : Stream.<MirrorFinding>empty())
                 .flatMap(Function.identity());
     }
 
-    private ChangeOverFinding notCopied(String name, MirrorTopicPlan.Skip why) {
-        return new ChangeOverFinding(
-                Kind.TOPIC_NOT_COPIED,
+    private MirrorFinding notCopied(String name, MirrorTopicPlan.Skip why) {
+        return FindingKind.TOPIC_NOT_COPIED.finding(
                 List.of(name),
                 "topic " + name + " is not copied: " + why.reason(),
                 topics.hasEnded()
@@ -65,20 +63,18 @@ public record TopicFindings(CheckedTopics topics) {
                         : why.cure());
     }
 
-    private Stream<ChangeOverFinding> deleted(SourceClusterMetadata source) {
+    private Stream<MirrorFinding> deleted(SourceClusterMetadata source) {
         List<String> gone = topics.links().keySet().stream()
                 .filter(name -> topics.isMirrored(name) && source.lacks(name))
                 .toList();
-        return ChangeOverFinding.aboutEach(
-                Kind.TOPIC_DELETED,
+        return FindingKind.TOPIC_DELETED.aboutEach(
                 gone,
                 "a promotion is refused, because the source no longer has or shows these topics",
                 name -> SourceClusterMetadata.cureOfDeletion(topics.mirror().name(), name));
     }
 
-    private Stream<ChangeOverFinding> givenUp(SourceClusterMetadata source) {
-        return ChangeOverFinding.aboutEach(
-                Kind.TOPICS_LEFT_OUT,
+    private Stream<MirrorFinding> givenUp(SourceClusterMetadata source) {
+        return FindingKind.TOPICS_LEFT_OUT.aboutEach(
                 topics.image().mirrors().progress(topics.mirror().name()).deletedTopics().stream()
                         .filter(name -> topics.covers(name) && source.topics().containsKey(name) && !topics.hasEnded())
                         .toList(),
@@ -86,23 +82,21 @@ public record TopicFindings(CheckedTopics topics) {
                 name -> "if you need them, run: " + include(name));
     }
 
-    private Stream<ChangeOverFinding> leftOut(SourceClusterMetadata source) {
+    private Stream<MirrorFinding> leftOut(SourceClusterMetadata source) {
         MirrorNameFilter filter = new MirrorNameFilter(topics.mirror().selection());
         Map<Boolean, List<String>> byOversight = unselected(source)
                 .collect(Collectors.partitioningBy(
                         filter::overlooksTopic,
                         Collectors.mapping(SourceClusterMetadata.Topic::name, Collectors.toList())));
         return Stream.concat(
-                ChangeOverFinding.aboutEach(
-                        Kind.TOPIC_OVERLOOKED,
+                FindingKind.TOPIC_OVERLOOKED.aboutEach(
                         byOversight.get(true),
                         "these topics are not copied, because their names begin with two underscores",
                         name -> topics.hasEnded()
                                 ? "if you need them, copy them with a new mirror and --topic "
                                         + ShellCommand.word(MirrorTopicSelector.patternFor(name))
                                 : "run \"" + include(name) + "\", or the same with --exclude if you do not need them"),
-                ChangeOverFinding.about(
-                        Kind.TOPICS_LEFT_OUT,
+                FindingKind.TOPICS_LEFT_OUT.about(
                         byOversight.get(false),
                         "the mirror's patterns leave out these topics",
                         topics.hasEnded()
@@ -129,10 +123,9 @@ public record TopicFindings(CheckedTopics topics) {
     }
 
     /** Needs only this cluster, so it also works while the source is gone. */
-    public Stream<ChangeOverFinding> ofCopies(List<MirrorPartitionReport> reports) {
+    public Stream<MirrorFinding> ofCopies(List<MirrorPartitionReport> reports) {
         if (topics.mirror().state() == Mirror.State.PAUSED) {
-            return Stream.of(new ChangeOverFinding(
-                    Kind.PAUSED,
+            return Stream.of(FindingKind.PAUSED.finding(
                     List.of(topics.mirror().name()),
                     "the mirror is paused, so it copies no record, offset or ACL",
                     "run: " + topics.command("resume")));
@@ -143,16 +136,14 @@ public record TopicFindings(CheckedTopics topics) {
                 .filter(copy -> !copy.state().equals(MirrorPartitionReport.MIRRORING) || copy.lagMs() > LAG_MS_MAX)
                 .toList();
         return Stream.concat(
-                ChangeOverFinding.about(
-                        Kind.PARTITIONS_BEHIND,
+                FindingKind.PARTITIONS_BEHIND.about(
                         partitions(behind, true),
                         "these partitions have failed, and are not copied any further",
                         "\"" + topics.command("describe")
                                 + "\" gives the reason; cure it, and resume the mirror. If the source has lost records or was replaced,"
                                 + " this may be their only copy, which \"" + topics.command("failover")
                                 + "\" makes writable"),
-                ChangeOverFinding.about(
-                        Kind.PARTITIONS_BEHIND,
+                FindingKind.PARTITIONS_BEHIND.about(
                         partitions(behind, false),
                         "these partitions may lack the source's newest records",
                         "\"" + topics.command("describe")

@@ -6,12 +6,14 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.client.Access;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
@@ -190,25 +192,25 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     }
 
     @Override
-    public List<Problem> check(List<String> topics, Map<String, String> refusedGroups, long limitMs) {
+    public List<MirrorFinding> check(List<String> topics, Map<String, String> refusedGroups, long limitMs) {
         CheckMirrorRequest request = CheckMirrorRequest.newBuilder()
                 .setName(mirror.name())
                 .addAllTopics(topics)
                 .build();
-        List<Problem> problems = MirrorCheck.problemsIn(
-                attempt(() -> new MirrorCheck(context, request).ofStillSource(mirror, loop, refusedGroups, limitMs)));
-        if (problems.stream().anyMatch(problem -> problem.effect() == Problem.Effect.CHECK_AGAIN)) {
+        List<MirrorFinding> findings =
+                attempt(() -> new MirrorCheck(context, request).ofStillSource(mirror, loop, refusedGroups, limitMs));
+        if (findings.stream().anyMatch(FindingKind.NOT_COMPARED::matches)) {
             loop.disconnect();
         }
-        return problems;
+        return findings;
     }
 
     @Override
-    public Optional<List<Problem>> lastProblems() {
+    public Optional<List<MirrorFinding>> lastFindings() {
         return latestStatus
                 .map(MirrorStatusSnapshot::syncStatus)
                 .filter(UpkeepStatus::hasFindingsAgeMs)
-                .map(upkeep -> MirrorCheck.problemsIn(upkeep.getFindingsList()));
+                .map(MirrorCheck::findingsIn);
     }
 
     @Override

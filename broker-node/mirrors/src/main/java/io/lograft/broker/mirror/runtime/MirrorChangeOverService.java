@@ -5,10 +5,10 @@ import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.ChangeOverRequest;
 import io.lograft.broker.mirror.FailoverGroupRewind;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorChangeOver;
 import io.lograft.broker.mirror.MirrorChangeOverUndo;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
-import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorProgress;
@@ -111,9 +111,9 @@ final class MirrorChangeOverService {
     }
 
     private static Set<String> acceptedIn(EndMirrorRequest wireRequest) {
-        List<String> serious = Stream.of(ChangeOverFinding.Kind.values())
-                .filter(ChangeOverFinding.Kind::isSerious)
-                .map(ChangeOverFinding.Kind::word)
+        List<String> serious = Stream.of(FindingKind.values())
+                .filter(FindingKind::isSerious)
+                .map(FindingKind::word)
                 .toList();
         if (!serious.containsAll(wireRequest.getAcceptedFindingsList())) {
             throw new RequestFailedException(

@@ -4,20 +4,19 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
-import io.lograft.broker.mirror.ChangeOverActions.Problem;
 import io.lograft.broker.mirror.ChangeOverRequest;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.check.AccessFindings;
-import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
 import io.lograft.broker.mirror.check.TopicFindings;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.CheckMirrorRequest;
 import io.lograft.proto.v1.CheckMirrorResponse;
-import io.lograft.proto.v1.MirrorFinding;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,18 +35,17 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
     private static final long QUICK_MS = 3_000;
 
     private static final long THOROUGH_MS = 90_000;
-    private static final String SOURCE = "source";
 
     CheckMirrorResponse run() {
         Mirror mirror = context.metadata().mirror(request.getName());
         long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
-        Function<MirrorComparison, List<ChangeOverFinding>> producers =
+        Function<MirrorComparison, List<MirrorFinding>> producers =
                 request.getQuick() ? comparison -> List.of() : MirrorComparison::ofProducers;
         return CheckMirrorResponse.newBuilder()
-                .addAllFindings(MirrorTaskLoop.runHere(
+                .addAllFindings(messages(MirrorTaskLoop.runHere(
                         context,
                         mirror,
-                        loop -> check(mirror, loop, limitMs, producers, UpkeepStatus::getRefusedGroupsMap)))
+                        loop -> check(mirror, loop, limitMs, producers, UpkeepStatus::getRefusedGroupsMap))))
                 .build();
     }
 
@@ -56,76 +54,46 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
         return check(mirror, loop, limitMs, MirrorComparison::ofRecordsLeftBehind, upkeep -> refusedGroups);
     }
 
-    /** Returns what these findings mean for a change-over. */
-    static List<Problem> problemsIn(List<MirrorFinding> findings) {
-        return findings.stream()
-                .map(finding -> new Problem(
-                        finding.getKind(),
-                        finding.getProblem() + "; " + finding.getCure(),
-                        effectOf(finding),
-                        mayLackSchemas(finding)))
-                .toList();
-    }
-
-    private static Problem.Effect effectOf(MirrorFinding finding) {
-        if (is(finding, ChangeOverFinding.Kind.NOT_COMPARED)) {
-            return Problem.Effect.CHECK_AGAIN;
-        }
-        return finding.getSerious() ? Problem.Effect.REFUSE : Problem.Effect.CONTINUE;
-    }
-
-    /** Returns true if the finding leaves open whether the built-in registry has all schemas of the source. */
-    private static boolean mayLackSchemas(MirrorFinding finding) {
-        return is(finding, ChangeOverFinding.Kind.SCHEMAS_NOT_COPIED)
-                || is(finding, ChangeOverFinding.Kind.SCHEMAS_IN_TOPIC)
-                || (is(finding, ChangeOverFinding.Kind.NOT_COMPARED)
-                        && !Collections.disjoint(finding.getSubjectsList(), List.of(SOURCE, MirrorComparison.SCHEMAS)));
-    }
-
-    private static boolean is(MirrorFinding finding, ChangeOverFinding.Kind kind) {
-        return finding.getKind().equals(kind.word());
-    }
-
     private List<MirrorFinding> check(
             Mirror mirror,
             MirrorLoop loop,
             long limitMs,
-            Function<MirrorComparison, List<ChangeOverFinding>> producers,
+            Function<MirrorComparison, List<MirrorFinding>> producers,
             Function<UpkeepStatus, Map<String, String>> refusedGroups) {
         UpkeepStatus upkeep =
                 await(MirrorStatusSnapshot.of(context, mirror.name())).syncStatus();
         List<MirrorFinding> findings = new ArrayList<>();
-        CompletableFuture<List<ChangeOverFinding>> compared = Task.queue(1)
+        CompletableFuture<List<MirrorFinding>> compared = Task.queue(1)
                 .supply(() ->
                         compare(mirror, loop, upkeep.getRefusedTopicsMap(), refusedGroups.apply(upkeep), producers));
         try {
             if (!Task.awaitUpTo(limitMs, compared)) {
                 throw MirrorFailures.ofSource("it has not answered within " + Amount.ofSeconds(limitMs / 1_000));
             }
-            findings.addAll(messages(await(compared)));
+            findings.addAll(await(compared));
         } catch (RequestFailedException failure) {
             if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
                 throw failure;
             }
-            findings.add(message(unreachable(failure, upkeep)));
-            upkeep.getFindingsList().stream().filter(this::isRequested).forEach(findings::add);
+            findings.add(unreachable(failure, upkeep));
+            findingsIn(upkeep).stream().filter(this::isRequested).forEach(findings::add);
         }
         MirrorStatusSnapshot status = await(MirrorStatusSnapshot.of(context, mirror.name()));
-        findings.addAll(messages(
-                new TopicFindings(topics(mirror)).ofCopies(status.copies()).toList()));
-        findings.addAll(messages(
+        findings.addAll(
+                new TopicFindings(topics(mirror)).ofCopies(status.copies()).toList());
+        findings.addAll(
                 AccessFindings.ofLostWrites(topics(mirror), context.clock().wallMs())
-                        .toList()));
-        findings.sort(Comparator.comparing(finding -> !finding.getSerious()));
+                        .toList());
+        findings.sort(Comparator.comparing(finding -> !finding.isSerious()));
         return findings;
     }
 
-    private List<ChangeOverFinding> compare(
+    private List<MirrorFinding> compare(
             Mirror mirror,
             MirrorLoop loop,
             Map<String, String> refusedTopics,
             Map<String, String> refusedGroups,
-            Function<MirrorComparison, List<ChangeOverFinding>> producers) {
+            Function<MirrorComparison, List<MirrorFinding>> producers) {
         SourceClusterClient source = loop.source();
         MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
         CheckedTopics topics = topics(mirror);
@@ -135,28 +103,28 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
             }
         }
         MirrorComparison comparison = new MirrorComparison(context, topics, source, atSource);
-        List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(refusedTopics));
+        List<MirrorFinding> findings = new ArrayList<>(comparison.ofTopics(refusedTopics));
         findings.addAll(comparison.ofClients(refusedGroups));
         findings.addAll(comparison.ofSchemas());
         findings.addAll(producers.apply(comparison));
-        findings.sort(Comparator.comparing(ChangeOverFinding::kind));
+        findings.sort(FindingKind.order());
         return findings;
     }
 
     /** The mirror's own comparison is about all topics. */
     private boolean isRequested(MirrorFinding finding) {
         return request.getTopicsCount() == 0
-                || !finding.getKind().startsWith("topic")
-                || !Collections.disjoint(finding.getSubjectsList(), request.getTopicsList());
+                || !finding.kind().startsWith("topic")
+                || !Collections.disjoint(finding.subjects(), request.getTopicsList());
     }
 
     private CheckedTopics topics(Mirror mirror) {
         return CheckedTopics.of(context.image(), mirror, request.getTopicsList());
     }
 
-    private static ChangeOverFinding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
-        return ChangeOverFinding.notCompared(
-                SOURCE,
+    private static MirrorFinding unreachable(RequestFailedException failure, UpkeepStatus upkeep) {
+        return FindingKind.notCompared(
+                FindingKind.SOURCE,
                 failure.getMessage(),
                 upkeep.hasFindingsAgeMs()
                         ? "if it is gone, go by the other findings, which are from "
@@ -164,17 +132,27 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
                         : "if it is gone, compare the topics, groups and ACLs here with those that your applications need");
     }
 
-    static List<MirrorFinding> messages(List<ChangeOverFinding> findings) {
-        return findings.stream().map(MirrorCheck::message).toList();
+    /** Returns the findings in the status that the broker which runs the mirror has sent. */
+    static List<MirrorFinding> findingsIn(UpkeepStatus upkeep) {
+        return upkeep.getFindingsList().stream()
+                .map(sent -> new MirrorFinding(
+                        sent.getKind(),
+                        sent.getSerious(),
+                        List.copyOf(sent.getSubjectsList()),
+                        sent.getProblem(),
+                        sent.getCure()))
+                .toList();
     }
 
-    private static MirrorFinding message(ChangeOverFinding finding) {
-        return MirrorFinding.newBuilder()
-                .setKind(finding.kind().word())
-                .setSerious(finding.kind().isSerious())
-                .addAllSubjects(finding.subjects())
-                .setProblem(finding.problem())
-                .setCure(finding.cure())
-                .build();
+    static List<io.lograft.proto.v1.MirrorFinding> messages(List<MirrorFinding> findings) {
+        return findings.stream()
+                .map(finding -> io.lograft.proto.v1.MirrorFinding.newBuilder()
+                        .setKind(finding.kind())
+                        .setSerious(finding.isSerious())
+                        .addAllSubjects(finding.subjects())
+                        .setProblem(finding.problem())
+                        .setCure(finding.cure())
+                        .build())
+                .toList();
     }
 }

@@ -7,19 +7,20 @@ import io.lograft.access.AccessRule;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.ChangeOverActions;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorLocalOffsets;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.AccessFindings;
 import io.lograft.broker.mirror.check.BrokerSettingFindings;
-import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
 import io.lograft.broker.mirror.check.GroupFindings;
 import io.lograft.broker.mirror.check.ProducerFindings;
 import io.lograft.broker.mirror.check.SchemaFindings;
 import io.lograft.broker.mirror.check.SourceAccess;
 import io.lograft.broker.mirror.check.TopicFindings;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.TopicPartition;
@@ -39,7 +40,6 @@ import java.util.stream.Stream;
 record MirrorComparison(
         MirrorContext context, CheckedTopics topics, SourceClusterClient source, MirrorTopicSync atSource) {
     static final String GROUPS = "groups";
-    static final String SCHEMAS = "schemas";
 
     private static final String TRY_AGAIN = "fix that, and run the check again";
 
@@ -47,16 +47,16 @@ record MirrorComparison(
     private static final long WATCH_MS = 3_000;
 
     /** Takes the refusals of {@link MirrorTopicSync#apply}, and asks the source nothing more. */
-    List<ChangeOverFinding> ofTopics(Map<String, String> refusals) {
+    List<MirrorFinding> ofTopics(Map<String, String> refusals) {
         return new TopicFindings(topics)
                 .ofTopics(view(), atSource.plans(), atSource.uncopied(refusals))
                 .toList();
     }
 
     /** Compares the groups, queues, ACLs, users and the brokers' settings. It takes why some groups are not copied. */
-    List<ChangeOverFinding> ofClients(Map<String, String> refusedGroups) {
+    List<MirrorFinding> ofClients(Map<String, String> refusedGroups) {
         List<String> readers = new ArrayList<>();
-        List<ChangeOverFinding> findings = new ArrayList<>(attempt(GROUPS, () -> {
+        List<MirrorFinding> findings = new ArrayList<>(attempt(GROUPS, () -> {
             GroupFindings groups = new GroupFindings(
                     topics, MirrorOffsetSync.groups(mirror().with(Mirror.Selection.ALL), source, view()));
             readers.addAll(groups.selected());
@@ -69,11 +69,11 @@ record MirrorComparison(
                 new BrokerSettingFindings(broker, context.settings().broker().at(topics.image()))
                         .all()
                         .toList());
-        List<ChangeOverFinding> ofAccess = attempt("ACLs", () -> ofAccess(broker, readers));
+        List<MirrorFinding> ofAccess = attempt("ACLs", () -> ofAccess(broker, readers));
         // A cluster that is open to all locks nobody out, whatever the source's ACLs are.
         ofAccess.stream()
-                .filter(finding -> !finding.kind().isSerious()
-                        || context.access().enforced().isPresent())
+                .filter(finding ->
+                        !finding.isSerious() || context.access().enforced().isPresent())
                 .forEach(findings::add);
         return findings;
     }
@@ -87,7 +87,7 @@ record MirrorComparison(
         }
     }
 
-    private Stream<ChangeOverFinding> ofAccess(SourceClusterClient.Settings broker, List<String> groups) {
+    private Stream<MirrorFinding> ofAccess(SourceClusterClient.Settings broker, List<String> groups) {
         SourceAccess access = readAccess(broker);
         return context.access()
                 .enforced()
@@ -112,24 +112,24 @@ record MirrorComparison(
     }
 
     /** A running mirror copies the registry now, as its next round would. Once it has ended, the ids are this cluster's. */
-    List<ChangeOverFinding> ofSchemas() {
+    List<MirrorFinding> ofSchemas() {
         Optional<MirrorSchemaCopier> copier = mirror().state() == Mirror.State.RUNNING
                 ? context.sources().schemas(mirror().source())
                 : Optional.empty();
         return attempt(
-                SCHEMAS,
+                FindingKind.SCHEMAS,
                 () -> ofSchemas(copier.map(schemas -> await(schemas.copyAll())).orElse(List.of())).stream());
     }
 
     /** Takes the notes of a copy of the source's registry, if the mirror has one. */
-    List<ChangeOverFinding> ofSchemas(List<String> notes) {
+    List<MirrorFinding> ofSchemas(List<String> notes) {
         SchemaFindings schemas = new SchemaFindings(topics);
         return (mirror().source().registryUrl().isEmpty() ? schemas.withoutRegistry(view()) : schemas.ofCopy(notes))
                 .toList();
     }
 
     /** Watches the source's ends for a few seconds, if any topic is still mirrored. */
-    List<ChangeOverFinding> ofProducers() {
+    List<MirrorFinding> ofProducers() {
         return attempt("producers", () -> {
             List<String> names = comparableTopics();
             MirrorSourceTopicAdmin admin = new MirrorSourceTopicAdmin(mirror(), source, names);
@@ -146,7 +146,7 @@ record MirrorComparison(
     }
 
     /** Looks only for what the source has got since an earlier change-over of some topics, which needs no watching. */
-    List<ChangeOverFinding> ofRecordsLeftBehind() {
+    List<MirrorFinding> ofRecordsLeftBehind() {
         List<String> names = comparableTopics().stream()
                 .filter(name -> !topics.isMirrored(name))
                 .toList();
@@ -180,12 +180,12 @@ record MirrorComparison(
         }
     }
 
-    private static List<ChangeOverFinding> attempt(String part, Supplier<Stream<ChangeOverFinding>> comparison) {
+    private static List<MirrorFinding> attempt(String part, Supplier<Stream<MirrorFinding>> comparison) {
         try {
             return comparison.get().toList();
         } catch (RuntimeException failure) {
-            return List.of(ChangeOverFinding.notCompared(
-                    part, MirrorFailures.of(failure).getMessage(), TRY_AGAIN));
+            return List.of(
+                    FindingKind.notCompared(part, MirrorFailures.of(failure).getMessage(), TRY_AGAIN));
         }
     }
 

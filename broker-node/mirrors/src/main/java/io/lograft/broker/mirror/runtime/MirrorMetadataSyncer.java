@@ -8,8 +8,8 @@ import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
-import io.lograft.broker.mirror.check.ChangeOverFinding;
 import io.lograft.broker.mirror.check.CheckedTopics;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.control.MirrorOwnership;
@@ -57,7 +57,7 @@ final class MirrorMetadataSyncer {
     /** What the last round of the topics has found. A failover shows the findings, as it cannot ask the source. */
     private record Compared(
             long atMs,
-            List<ChangeOverFinding> findings,
+            List<MirrorFinding> findings,
             SortedMap<String, MirrorTopicPlan.Skip> uncopied,
             Map<String, String> refusals) {}
 
@@ -71,7 +71,7 @@ final class MirrorMetadataSyncer {
     private volatile List<String> accessNotes = List.of();
     private volatile Map<String, String> refusedGroups = Map.of();
     private volatile Optional<Compared> compared = Optional.empty();
-    private List<ChangeOverFinding> findingsOnClients = List.of();
+    private List<MirrorFinding> findingsOnClients = List.of();
     private int topicRoundCount;
 
     /** When each part was last copied in full, or else when this broker took over. */
@@ -223,7 +223,7 @@ final class MirrorMetadataSyncer {
         if (topicRoundCount++ % ROUNDS_PER_COMPARISON == 0 || isIncomplete) {
             findingsOnClients = comparison.ofClients(refusedGroups);
         }
-        List<ChangeOverFinding> findings = new ArrayList<>(comparison.ofTopics(refusals));
+        List<MirrorFinding> findings = new ArrayList<>(comparison.ofTopics(refusals));
         findings.addAll(findingsOnClients);
         findings.addAll(comparison.ofSchemas(schemaNotes));
         compared = Optional.of(new Compared(nowMs(), findings, sync.uncopied(refusals), first(refusals)));

@@ -15,16 +15,15 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.ChangeOverActions;
-import io.lograft.broker.mirror.ChangeOverActions.Problem;
+import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.mirror.check.AccessFindings;
-import io.lograft.broker.mirror.check.ChangeOverFinding;
-import io.lograft.broker.mirror.check.ChangeOverFinding.Kind;
 import io.lograft.broker.mirror.check.CheckedTopics;
 import io.lograft.broker.mirror.check.ProducerFindings;
+import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -128,14 +127,14 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         topics.remove("orders");
 
         assertThat(findings())
-                .extracting(ChangeOverFinding::kind, ChangeOverFinding::subjects)
+                .extracting(MirrorFinding::kind, MirrorFinding::subjects)
                 .containsExactly(
-                        tuple(Kind.TOPIC_NOT_COPIED, List.of("local")),
-                        tuple(Kind.TOPIC_NOT_COPIED, List.of("_schemas", "new")),
-                        tuple(Kind.TOPIC_DELETED, List.of("orders")),
-                        tuple(Kind.TOPIC_OVERLOOKED, List.of("__heartbeat.shop")),
-                        tuple(Kind.SCHEMAS_NOT_COPIED, List.of("_schemas")));
-        assertThat(finding(Kind.TOPIC_OVERLOOKED).cure())
+                        tuple(FindingKind.TOPIC_NOT_COPIED.word(), List.of("local")),
+                        tuple(FindingKind.TOPIC_NOT_COPIED.word(), List.of("_schemas", "new")),
+                        tuple(FindingKind.TOPIC_DELETED.word(), List.of("orders")),
+                        tuple(FindingKind.TOPIC_OVERLOOKED.word(), List.of("__heartbeat.shop")),
+                        tuple(FindingKind.SCHEMAS_NOT_COPIED.word(), List.of("_schemas")));
+        assertThat(finding(FindingKind.TOPIC_OVERLOOKED).cure())
                 .contains("lograft mirror alter old --topic='__heartbeat\\.shop'");
     }
 
@@ -144,9 +143,9 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         offer("_schemas");
         assertThat(inTask(readTopics()::apply)).isEmpty();
 
-        assertThat(MirrorCheck.problemsIn(MirrorCheck.messages(findings())))
-                .extracting(Problem::kind, Problem::effect, Problem::mayLackSchemas)
-                .containsExactly(tuple("schemas-in-topic", Problem.Effect.CONTINUE, true));
+        assertThat(findings())
+                .extracting(MirrorFinding::kind, MirrorFinding::isSerious, FindingKind::mayLackSchemas)
+                .containsExactly(tuple("schemas-in-topic", false, true));
     }
 
     @Test
@@ -155,9 +154,9 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         here.topic(new TopicId(8, 8), "_schemas", 1);
         offer("_schemas");
 
-        assertThat(MirrorCheck.problemsIn(MirrorCheck.messages(findings())))
-                .extracting(Problem::kind, Problem::effect, Problem::mayLackSchemas)
-                .contains(tuple("schemas-not-copied", Problem.Effect.REFUSE, true));
+        assertThat(findings())
+                .extracting(MirrorFinding::kind, MirrorFinding::isSerious, FindingKind::mayLackSchemas)
+                .contains(tuple("schemas-not-copied", true, true));
     }
 
     @Test
@@ -203,7 +202,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         change(new MirrorChange.Select("old", List.of(), List.of("local", "own")));
         here.topic(new TopicId(8, 8), "own", 1);
 
-        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.TOPICS_LEFT_OUT);
+        assertThat(findings()).extracting(MirrorFinding::kind).containsExactly(FindingKind.TOPICS_LEFT_OUT.word());
         assertThatThrownBy(() -> change(new MirrorChange.Select("old", List.of(), List.of("ord.*"))))
                 .hasMessageContaining("copies these topics already: orders");
     }
@@ -211,8 +210,8 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
     @Test
     void aRightCountsHoweverItIsGivenHere() {
         rules.addAll(List.of(WRITES, AccessRule.allow("shop", Operation.READ, "topic:unrelated")));
-        assertThat(finding(Kind.ACLS_MISSING).subjects()).containsExactly(WRITES.toString());
-        assertThat(finding(Kind.USERS_MISSING).subjects()).containsExactly("shop");
+        assertThat(finding(FindingKind.ACLS_MISSING).subjects()).containsExactly(WRITES.toString());
+        assertThat(finding(FindingKind.USERS_MISSING).subjects()).containsExactly("shop");
 
         here.submit(new MetadataCommand.AlterAccess(
                 List.of(
@@ -224,7 +223,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         assertThat(findings()).isEmpty();
 
         rules.add(AccessRule.allow("shop", Operation.DELETE, "topic:orders").denying());
-        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.DENIALS_MISSING);
+        assertThat(findings()).extracting(MirrorFinding::kind).containsExactly(FindingKind.DENIALS_MISSING.word());
     }
 
     @Test
@@ -232,7 +231,9 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         here.submit(new MetadataCommand.AlterAccess(List.of(WRITES), List.of()));
         rules.add(WRITES.denying());
 
-        assertThat(findings()).extracting(ChangeOverFinding::kind).containsExactly(Kind.WRITES_DENIED_AT_SOURCE);
+        assertThat(findings())
+                .extracting(MirrorFinding::kind)
+                .containsExactly(FindingKind.WRITES_DENIED_AT_SOURCE.word());
     }
 
     @Test
@@ -247,7 +248,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                 .containsOnlyKeys("orders");
 
         here.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
-        assertThat(finding(Kind.TOPICS_LEFT_OUT).cure()).endsWith("--topic=orders");
+        assertThat(finding(FindingKind.TOPICS_LEFT_OUT).cure()).endsWith("--topic=orders");
         change(new MirrorChange.Select("old", List.of("orders"), List.of()));
         assertThat(readTopics().plans().get("orders")).isInstanceOf(MirrorTopicPlan.Create.class);
     }
@@ -263,7 +264,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
         assertThat(AccessFindings.ofLostWrites(checked(), nowMs))
                 .singleElement()
-                .extracting(ChangeOverFinding::cure)
+                .extracting(MirrorFinding::cure)
                 .asString()
                 .contains("lograft security grant", "write", "topic:orders");
         assertThat(AccessFindings.ofLostWrites(
@@ -284,10 +285,10 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                 ""));
 
         assertThat(findings())
-                .extracting(ChangeOverFinding::subjects)
+                .extracting(MirrorFinding::subjects)
                 .containsExactly(
                         List.of("offsets.retention.minutes"), List.of("log.retention.ms"), List.of("topic:orders"));
-        assertThat(findings()).allMatch(finding -> finding.kind().isSerious());
+        assertThat(findings()).allMatch(finding -> finding.isSerious());
         assertThat(findings().get(1).cure()).contains("log.retention.ms=1209600000");
     }
 
@@ -300,10 +301,10 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                         true, Map.of(ORDERS, new SourceClusterClient.Position(3, "")), GroupState.Kind.CONSUMERS));
 
         assertThat(findings())
-                .extracting(ChangeOverFinding::kind, ChangeOverFinding::subjects)
+                .extracting(MirrorFinding::kind, MirrorFinding::subjects)
                 .containsExactly(
-                        tuple(Kind.OFFSETS_NOT_COPIED, List.of("hidden")),
-                        tuple(Kind.GROUPS_AT_SOURCE, List.of("billing")));
+                        tuple(FindingKind.OFFSETS_NOT_COPIED.word(), List.of("hidden")),
+                        tuple(FindingKind.GROUPS_AT_SOURCE.word(), List.of("billing")));
     }
 
     /** The application would continue at its copied offsets with empty stores, and nothing would make it wait. */
@@ -318,8 +319,8 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         assertThat(inTask(readTopics()::apply)).isEmpty();
 
         assertThat(findings())
-                .filteredOn(finding -> finding.kind().isSerious())
-                .extracting(finding -> finding.kind().word(), ChangeOverFinding::subjects)
+                .filteredOn(MirrorFinding::isSerious)
+                .extracting(MirrorFinding::kind, MirrorFinding::subjects)
                 .containsExactly(tuple("changelog-not-copied", List.of("count-totals-changelog")));
     }
 
@@ -332,12 +333,12 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
         assertThat(before.ofMirrored(Map.of(ORDERS, 4L), now))
                 .singleElement()
-                .extracting(ChangeOverFinding::problem)
+                .extracting(MirrorFinding::problem)
                 .asString()
                 .contains("transactional id till", "User:shop", "orders");
         assertThat(before.ofMirrored(ends, now))
-                .extracting(ChangeOverFinding::kind)
-                .containsExactly(Kind.PRODUCERS_RECENT);
+                .extracting(MirrorFinding::kind)
+                .containsExactly(FindingKind.PRODUCERS_RECENT.word());
 
         TopicId id = here.image().topic("orders").orElseThrow().id();
         change(new MirrorChange.Advance(id, TopicLink.State.STOPPING, List.of()));
@@ -345,18 +346,15 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         ProducerFindings after = new ProducerFindings(checked(), producers, List.of(), 1_001_000);
         assertThat(after.ofPromoted(ends)).isEmpty();
         assertThat(after.ofPromoted(Map.of(ORDERS, 6L)))
-                .extracting(ChangeOverFinding::kind)
-                .containsExactly(Kind.RECORDS_LEFT_BEHIND);
+                .extracting(MirrorFinding::kind)
+                .containsExactly(FindingKind.RECORDS_LEFT_BEHIND.word());
     }
 
-    private ChangeOverFinding finding(Kind kind) {
-        return findings().stream()
-                .filter(finding -> finding.kind() == kind)
-                .findFirst()
-                .orElseThrow();
+    private MirrorFinding finding(FindingKind kind) {
+        return findings().stream().filter(kind::matches).findFirst().orElseThrow();
     }
 
-    private List<ChangeOverFinding> findings() {
+    private List<MirrorFinding> findings() {
         MirrorComparison comparison = new MirrorComparison(context, checked(), source, readTopics());
         return inTask(() -> Stream.of(
                         comparison.ofTopics(Map.of()), comparison.ofClients(Map.of()), comparison.ofSchemas(List.of()))
