@@ -1,10 +1,10 @@
 package io.lograft.cli.cluster;
 
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterHealthDescriber;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -91,7 +91,7 @@ public final class ClusterCommand extends ParentOnlyCommand {
                 List<WrongClock> wrongClocks,
                 Map<Problem, Instant> sinceMs,
                 List<String> notes,
-                List<ClusterFinding.Described> findings,
+                List<Finding.Described> findings,
                 @Json.IfPresent Optional<ProbeReport> probe) {}
 
         private record WrongClock(int brokerId, Duration aheadMs) {}
@@ -106,12 +106,12 @@ public final class ClusterCommand extends ParentOnlyCommand {
             ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofClusterWithNotes();
             ClusterDescription description = findings.health().cluster();
             Optional<QuorumDescription> quorum = findings.health().quorum();
-            List<String> troubles = concat(
-                    findings.problems().stream().map(ClusterFinding::sentence).toList(), probeTroubles);
+            List<String> troubles =
+                    concat(findings.problems().stream().map(Finding::sentence).toList(), probeTroubles);
             List<String> notes = findings.notes().stream()
                     .filter(note -> note.kind() != Problem.SECURITY
                             || context.security().isPresent())
-                    .map(ClusterFinding::sentence)
+                    .map(Finding::sentence)
                     .toList();
             HealthResult json = new HealthResult(
                     troubles.isEmpty(),
@@ -122,7 +122,7 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     quorum.map(Health::clocks).orElse(List.of()),
                     findings.since(),
                     notes,
-                    findings.problems().stream().map(ClusterFinding::json).toList(),
+                    findings.problems().stream().map(Finding::described).toList(),
                     probe);
             return CliCommandResult.of(json, out -> {
                         probe.ifPresent(matrix -> matrix.print(out));

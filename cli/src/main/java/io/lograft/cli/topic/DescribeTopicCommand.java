@@ -1,9 +1,9 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.PartitionStateWords;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -185,7 +185,7 @@ final class DescribeTopicCommand extends ConnectedCommand {
     }
 
     /** Returns the findings whose cause the table does not show. */
-    private List<ClusterFinding> unexplained(TopicDescription topic) {
+    private List<Finding> unexplained(TopicDescription topic) {
         return shown(topic).stream()
                 .flatMap(partition -> findings.ofPartition(topic, partition).stream())
                 .filter(PartitionStateWords::needsSentence)
@@ -222,7 +222,7 @@ final class DescribeTopicCommand extends ConnectedCommand {
                 shown(topic).stream()
                         .map(partition -> ClusterJson.partition(partition, findings.ofPartition(topic, partition)))
                         .toList(),
-                unexplained(topic).stream().map(ClusterFinding::json).toList(),
+                unexplained(topic).stream().map(Finding::described).toList(),
                 settings);
     }
 }

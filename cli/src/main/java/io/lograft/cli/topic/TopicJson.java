@@ -1,7 +1,7 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicListing;
@@ -32,7 +32,7 @@ public final class TopicJson {
             boolean internal,
             SortedMap<String, String> configs,
             List<ClusterJson.Partition> partitions,
-            List<ClusterFinding.Described> findings,
+            List<Finding.Described> findings,
             @Json.IfPresent Optional<List<Operations.Setting>> settings) {}
 
     public record Elections(String topic, String election, List<Election> partitions) {}

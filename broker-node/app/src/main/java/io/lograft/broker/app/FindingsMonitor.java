@@ -5,8 +5,8 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.monitoring.EventLog;
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.FindingHistory;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.client.ClusterHealth;
@@ -35,7 +35,7 @@ final class FindingsMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(FindingsMonitor.class);
     private static final long ROUND_MS = 5_000;
 
-    private record Published(List<ClusterFinding> problems, Map<Problem, Long> sinceMs) {}
+    private record Published(List<Finding> problems, Map<Problem, Long> sinceMs) {}
 
     private final HealthSnapshotGatherer gatherer;
     private final EventLog eventLog;
@@ -107,8 +107,7 @@ final class FindingsMonitor {
         }
         long wallMs = clock.wallMs();
         ClusterHealth health = ClusterHealth.of(gatherer.withMetadata(ofBrokers));
-        List<ClusterFinding> problems = ClusterFindings.of(
-                        new HealthSnapshot(Instant.ofEpochMilli(wallMs), health, List.of()))
+        List<Finding> problems = ClusterFindings.of(new HealthSnapshot(Instant.ofEpochMilli(wallMs), health, List.of()))
                 .problems();
         for (String text : history.update(problems, wallMs)) {
             eventLog.add(

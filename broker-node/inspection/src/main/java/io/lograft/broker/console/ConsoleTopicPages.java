@@ -4,7 +4,6 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.broker.report.ClusterJson;
@@ -174,7 +173,7 @@ final class ConsoleTopicPages {
     private static String state(TopicDescription topic, ClusterFindings findings) {
         return PartitionStateWords.of(topic.partitions().stream()
                 .flatMap(partition -> findings.ofPartition(topic, partition).stream())
-                .map(ClusterFinding::kind)
+                .map(Finding::kind)
                 .toList());
     }
 

@@ -75,13 +75,13 @@ public final class BalanceFindings {
     }
 
     /** Returns the sentences as notes, and a finding for each partition that the controller moves or cannot move. */
-    static List<ClusterFinding> of(BalanceDescription status) {
-        List<ClusterFinding> findings = new ArrayList<>();
-        sentences(status).forEach(sentence -> findings.add(ClusterFinding.ofCluster(Problem.MOVING, sentence)));
+    static List<Finding> of(BalanceDescription status) {
+        List<Finding> findings = new ArrayList<>();
+        sentences(status).forEach(sentence -> findings.add(Finding.ofCluster(Problem.MOVING, sentence)));
         for (BalanceDescription.Move move : status.moves()) {
             if (!move.reason().equals(MoveReason.OPERATOR.name())) {
                 String where = " to brokers " + Amount.some(move.targetReplicas()) + ", because " + move.why();
-                findings.add(ClusterFinding.ofPartition(
+                findings.add(Finding.ofPartition(
                         Problem.MOVING,
                         move.partition(),
                         move.isAdvice()
@@ -94,8 +94,7 @@ public final class BalanceFindings {
         for (BalanceDescription.Holdup blocked : status.holdups()) {
             Finding explained = new Finding("is not being moved: " + blocked.text(), blocked.cure());
             blocked.partitions()
-                    .forEach(partition ->
-                            findings.add(ClusterFinding.ofPartition(Problem.MOVING, partition, explained)));
+                    .forEach(partition -> findings.add(Finding.ofPartition(Problem.MOVING, partition, explained)));
         }
         return findings;
     }

@@ -34,10 +34,10 @@ public final class ClusterFindings {
             Problem.LIMIT_REFUSING);
 
     private final HealthSnapshot snapshot;
-    private final List<ClusterFinding> ofCluster = new ArrayList<>();
-    private final Map<TopicPartition, List<ClusterFinding>> byPartition = new LinkedHashMap<>();
+    private final List<Finding> ofCluster = new ArrayList<>();
+    private final Map<TopicPartition, List<Finding>> byPartition = new LinkedHashMap<>();
 
-    private ClusterFindings(HealthSnapshot snapshot, List<ClusterFinding> all) {
+    private ClusterFindings(HealthSnapshot snapshot, List<Finding> all) {
         this.snapshot = snapshot;
         all.forEach(finding -> finding.partition()
                 .map(partition -> byPartition.computeIfAbsent(partition, first -> new ArrayList<>()))
@@ -48,7 +48,7 @@ public final class ClusterFindings {
     /** Derives all findings, the worst first. */
     public static ClusterFindings of(HealthSnapshot snapshot) {
         ClusterHealth health = snapshot.health();
-        List<ClusterFinding> all = new ArrayList<>(ClusterHealthDescriber.findings(health));
+        List<Finding> all = new ArrayList<>(ClusterHealthDescriber.findings(health));
         all.addAll(DamagedReplicaFindings.of(health, snapshot.topics()));
         for (TopicDescription topic : snapshot.topics()) {
             if (ProbeTopicNames.matches(topic.name())) {
@@ -73,7 +73,7 @@ public final class ClusterFindings {
     }
 
     /** Returns what makes the cluster unhealthy. */
-    public List<ClusterFinding> problems() {
+    public List<Finding> problems() {
         return ofCluster.stream().filter(finding -> !finding.kind().isNote()).toList();
     }
 
@@ -87,7 +87,7 @@ public final class ClusterFindings {
     /** Returns when each kind of problem began, if that is known. */
     public Map<Problem, Instant> since() {
         Map<Problem, Instant> byKind = new EnumMap<>(Problem.class);
-        for (ClusterFinding finding : problems()) {
+        for (Finding finding : problems()) {
             finding.since()
                     .or(() -> Optional.ofNullable(health().since().get(finding.kind())))
                     .ifPresent(time ->
@@ -97,21 +97,21 @@ public final class ClusterFindings {
     }
 
     /** Returns what is worth knowing about a cluster that may be healthy. */
-    public List<ClusterFinding> notes() {
+    public List<Finding> notes() {
         return ofCluster.stream().filter(finding -> finding.kind().isNote()).toList();
     }
 
     /** Returns the findings about one partition. Those that follow from its metadata need its topic in the snapshot. */
-    public List<ClusterFinding> ofPartition(TopicPartition partition) {
+    public List<Finding> ofPartition(TopicPartition partition) {
         return byPartition.getOrDefault(partition, List.of());
     }
 
-    public List<ClusterFinding> ofPartition(TopicDescription topic, TopicDescription.Partition partition) {
+    public List<Finding> ofPartition(TopicDescription topic, TopicDescription.Partition partition) {
         return ofPartition(new TopicPartition(topic.name(), partition.number()));
     }
 
     /** Returns the findings about a partition, and the problems of its leader and of the controller. */
-    public List<ClusterFinding> affecting(TopicPartition partition, int leader) {
+    public List<Finding> affecting(TopicPartition partition, int leader) {
         return Stream.concat(
                         ofPartition(partition).stream(),
                         ofCluster.stream()

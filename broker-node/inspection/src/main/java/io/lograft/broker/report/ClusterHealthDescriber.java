@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 public final class ClusterHealthDescriber {
     private final ClusterHealth health;
     private final ClusterDescription cluster;
-    private final List<ClusterFinding> findings = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
 
     private ClusterHealthDescriber(ClusterHealth health) {
         this.health = health;
         this.cluster = health.cluster();
     }
 
-    static List<ClusterFinding> findings(ClusterHealth health) {
+    static List<Finding> findings(ClusterHealth health) {
         ClusterHealthDescriber describer = new ClusterHealthDescriber(health);
         describer.addAll();
         return describer.findings;
@@ -31,7 +31,7 @@ public final class ClusterHealthDescriber {
 
     private void addAll() {
         if (cluster.controllerId() < 0) {
-            add(ClusterFinding.ofCluster(Problem.NO_CONTROLLER, "there is no controller"));
+            add(Finding.ofCluster(Problem.NO_CONTROLLER, "there is no controller"));
         }
         health.quorum().ifPresent(known -> addConflicts(known.conflicts()));
         List<Integer> fenced = cluster.brokers().stream()
@@ -39,7 +39,7 @@ public final class ClusterHealthDescriber {
                 .map(ClusterDescription.Broker::id)
                 .toList();
         if (!fenced.isEmpty()) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                     Problem.BROKER_NOT_LIVE,
                     fenced,
                     brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"));
@@ -51,7 +51,7 @@ public final class ClusterHealthDescriber {
         }
         List<Integer> unreachable = cluster.gaps().unreachableLeaders();
         if (!unreachable.isEmpty()) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                             Problem.LEADER_UNREACHABLE,
                             unreachable,
                             "Kafka clients cannot reach the partitions led by " + brokers(unreachable))
@@ -61,20 +61,20 @@ public final class ClusterHealthDescriber {
         addPartitions();
         addSingleVoter();
         if (cluster.gaps().deletionsPaused()) {
-            add(ClusterFinding.ofCluster(
+            add(Finding.ofCluster(
                             Problem.DELETIONS_PAUSED, "retention and other deletions are paused, so the disks fill")
                     .withAdvice("check the topics and their settings, then run \"lograft metadata resume-deletions\""));
         }
     }
 
-    private void add(ClusterFinding finding) {
+    private void add(Finding finding) {
         findings.add(finding.withSince(Optional.ofNullable(health.since().get(finding.kind()))));
     }
 
     private void addConflicts(QuorumDescription.Conflicts conflicts) {
         List<Integer> differing = conflicts.differingVoters();
         if (!differing.isEmpty()) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                             Problem.VOTERS_DIFFER,
                             differing,
                             "the metadata of " + brokers(differing) + " differs from the controller's")
@@ -91,7 +91,7 @@ public final class ClusterHealthDescriber {
 
     private void addOutdated(List<Integer> ids, String what, String betterAdvice) {
         if (!ids.isEmpty()) {
-            add(ClusterFinding.ofBrokers(Problem.METADATA_OUTDATED, ids, what + brokers(ids))
+            add(Finding.ofBrokers(Problem.METADATA_OUTDATED, ids, what + brokers(ids))
                     .withDetail(", so groups and queues wait")
                     .withAdvice(betterAdvice + "import the unclaimed logs, reset the offsets of their groups, and run"
                             + " \"lograft metadata resume-deletions\""));
@@ -100,8 +100,7 @@ public final class ClusterHealthDescriber {
 
     private void addSicknesses(ClusterDescription.Broker broker) {
         for (ClusterDescription.Sickness sickness : broker.sicknesses()) {
-            ClusterFinding finding =
-                    ClusterFinding.ofBrokers(Problem.BROKER_SICK, List.of(broker.id()), sickness.description());
+            Finding finding = Finding.ofBrokers(Problem.BROKER_SICK, List.of(broker.id()), sickness.description());
             if (sickness.isOnProbation()) {
                 findings.add(finding);
             } else {
@@ -114,11 +113,11 @@ public final class ClusterHealthDescriber {
         List<Integer> place = List.of(broker.id());
         String has = "broker " + broker.id() + " has ";
         if (broker.offlineDirectories() > 0) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                     Problem.DIRECTORY_OFFLINE, place, has + directories(broker.offlineDirectories()) + " offline"));
         }
         if (broker.fullDirectories() > 0) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                     Problem.DIRECTORY_FULL, place, has + directories(broker.fullDirectories()) + " on a full disk"));
         }
     }
@@ -156,7 +155,7 @@ public final class ClusterHealthDescriber {
         if (cluster.voters().size() == 1
                 && cluster.brokers().size() >= 3
                 && cluster.gaps().wantedVoterCount() <= 1) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                             Problem.SINGLE_VOTER,
                             cluster.voters(),
                             brokers(cluster.voters())
@@ -166,12 +165,12 @@ public final class ClusterHealthDescriber {
     }
 
     /** Returns a note if some ACLs can never match. */
-    static List<ClusterFinding> neverMatching(List<AccessEntry> acls) {
+    static List<Finding> neverMatching(List<AccessEntry> acls) {
         List<String> unmatched = AccessEntryValidator.neverMatching(acls);
         String more = unmatched.size() <= 1 ? "" : "; lograft security rules names " + (unmatched.size() - 1) + " more";
         return unmatched.stream()
                 .limit(1)
-                .map(first -> ClusterFinding.ofCluster(Problem.SECURITY, first + more))
+                .map(first -> Finding.ofCluster(Problem.SECURITY, first + more))
                 .toList();
     }
 
@@ -192,9 +191,9 @@ public final class ClusterHealthDescriber {
                         .collect(Collectors.joining(", ", "brokers ", " and " + ids.get(last)));
     }
 
-    private ClusterFinding missingVoters() {
+    private Finding missingVoters() {
         List<Integer> missing = cluster.gaps().missingVoters();
-        ClusterFinding count = ClusterFinding.ofBrokers(
+        Finding count = Finding.ofBrokers(
                 Problem.VOTER_MISSING,
                 missing,
                 "the metadata quorum has " + cluster.voters().size() + " of "
@@ -226,7 +225,7 @@ public final class ClusterHealthDescriber {
             }
         }
         for (QuorumDescription.Clock clock : quorum.wrongClocks()) {
-            add(ClusterFinding.ofBrokers(
+            add(Finding.ofBrokers(
                     Problem.CLOCK_WRONG,
                     List.of(clock.brokerId()),
                     "the clock of broker " + clock.brokerId() + " is "
@@ -235,8 +234,8 @@ public final class ClusterHealthDescriber {
         }
     }
 
-    private static ClusterFinding voter(QuorumDescription.Voter voter, String state) {
-        return ClusterFinding.ofBrokers(
+    private static Finding voter(QuorumDescription.Voter voter, String state) {
+        return Finding.ofBrokers(
                 Problem.VOTER_UNAVAILABLE, List.of(voter.brokerId()), "voter " + voter.brokerId() + " " + state);
     }
 
@@ -248,11 +247,10 @@ public final class ClusterHealthDescriber {
                 .toList();
     }
 
-    private static Optional<ClusterFinding> partitions(Problem kind, int count, String state, List<String> names) {
+    private static Optional<Finding> partitions(Problem kind, int count, String state, List<String> names) {
         String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
         return count == 0
                 ? Optional.empty()
-                : Optional.of(
-                        ClusterFinding.ofCluster(kind, Amount.present(count, "partition") + " " + state + examples));
+                : Optional.of(Finding.ofCluster(kind, Amount.present(count, "partition") + " " + state + examples));
     }
 }

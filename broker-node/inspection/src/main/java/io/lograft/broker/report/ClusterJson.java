@@ -87,7 +87,7 @@ public final class ClusterJson {
         return isFenced ? "fenced" : isDraining ? "draining" : "live";
     }
 
-    public static Partition partition(TopicDescription.Partition partition, List<ClusterFinding> findings) {
+    public static Partition partition(TopicDescription.Partition partition, List<Finding> findings) {
         Optional<TopicDescription.Log> log = partition.log();
         return new Partition(
                 partition.number(),
@@ -126,9 +126,9 @@ public final class ClusterJson {
     }
 
     /** Sums up a partition's findings, and says what has happened to it. */
-    public static String state(TopicDescription.Partition partition, List<ClusterFinding> findings) {
-        String health = PartitionStateWords.of(
-                findings.stream().map(ClusterFinding::kind).toList());
+    public static String state(TopicDescription.Partition partition, List<Finding> findings) {
+        String health =
+                PartitionStateWords.of(findings.stream().map(Finding::kind).toList());
         String unclean = partition.lastUncleanEpoch() < 0 || partition.isUncleanEpochLossless()
                 ? ""
                 : ", unclean epoch " + partition.lastUncleanEpoch();

@@ -18,8 +18,8 @@ final class DamagedReplicaFindings {
     private DamagedReplicaFindings() {}
 
     /** {@code topics} tell the leaders. Damage in another topic is worded like that of a follower. */
-    static List<ClusterFinding> of(ClusterHealth health, List<TopicDescription> topics) {
-        List<ClusterFinding> findings = new ArrayList<>();
+    static List<Finding> of(ClusterHealth health, List<TopicDescription> topics) {
+        List<Finding> findings = new ArrayList<>();
         if (!health.damaged().isEmpty()) {
             findings.add(summary(health.damaged())
                     .withSince(Optional.ofNullable(health.since().get(Problem.DAMAGED))));
@@ -28,14 +28,14 @@ final class DamagedReplicaFindings {
             Finding explained = isAtLeader(one, topics)
                     ? atLeader(one)
                     : new Finding("has a damaged replica on " + location(one), START_PEERS);
-            findings.add(ClusterFinding.ofPartition(Problem.DAMAGED, one.partition(), explained)
+            findings.add(Finding.ofPartition(Problem.DAMAGED, one.partition(), explained)
                     .at(one.brokerId())
                     .below(one.endOffset()));
         }
         return findings;
     }
 
-    private static ClusterFinding summary(List<DamagedReplica> damaged) {
+    private static Finding summary(List<DamagedReplica> damaged) {
         List<String> locations = damaged.stream()
                 .map(one -> one.partition() + " on " + location(one))
                 .sorted()
@@ -50,7 +50,7 @@ final class DamagedReplicaFindings {
                 .map(one -> ", and no intact copy has been found: see "
                         + ShellCommand.lograft("partition explain").argument(one.partition()))
                 .orElse("");
-        return ClusterFinding.ofBrokers(
+        return Finding.ofBrokers(
                         Problem.DAMAGED,
                         damaged.stream()
                                 .map(DamagedReplica::brokerId)

@@ -93,7 +93,7 @@ public record ExplainFindingsCollector(Admin admin) {
                 .toList();
     }
 
-    private static Finding explained(ClusterFinding finding, ClusterFindings ofCluster) {
+    private static Finding explained(Finding finding, ClusterFindings ofCluster) {
         Finding plain = finding.explained(ofCluster.now());
         return finding.partition().isPresent() ? plain : new Finding("may be affected: " + plain.what(), plain.next());
     }

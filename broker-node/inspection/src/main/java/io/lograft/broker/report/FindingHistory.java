@@ -22,10 +22,10 @@ public final class FindingHistory {
     private record Key(Problem kind, int broker) {}
 
     private final Map<Key, Long> firstSeenMs = new HashMap<>();
-    private final Map<Key, ClusterFinding> announced = new LinkedHashMap<>();
+    private final Map<Key, Finding> announced = new LinkedHashMap<>();
 
     /** Takes the current problems, and returns the texts of the events that follow from them. */
-    public List<String> update(List<ClusterFinding> problems, long wallMs) {
+    public List<String> update(List<Finding> problems, long wallMs) {
         Set<Key> current =
                 problems.stream().flatMap(finding -> keys(finding).stream()).collect(Collectors.toSet());
         firstSeenMs.keySet().retainAll(current);
@@ -39,7 +39,7 @@ public final class FindingHistory {
                 .distinct()
                 .toList());
         announced.keySet().retainAll(current);
-        for (ClusterFinding finding : problems) {
+        for (Finding finding : problems) {
             List<Key> due = keys(finding).stream()
                     .filter(key -> wallMs - firstSeenMs.get(key) >= ANNOUNCED_AFTER_MS)
                     .toList();
@@ -51,7 +51,7 @@ public final class FindingHistory {
         return events;
     }
 
-    private static List<Key> keys(ClusterFinding finding) {
+    private static List<Key> keys(Finding finding) {
         return finding.brokers().isEmpty()
                 ? List.of(new Key(finding.kind(), -1))
                 : finding.brokers().stream()

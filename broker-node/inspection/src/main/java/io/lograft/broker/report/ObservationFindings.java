@@ -88,7 +88,7 @@ final class ObservationFindings {
                 });
     }
 
-    static List<ClusterFinding> of(List<Observation> observations, Instant now) {
+    static List<Finding> of(List<Observation> observations, Instant now) {
         Map<Place, List<Observation>> byPlace = observations.stream()
                 .filter(one -> ruleOf(one.kind())
                         .filter(rule -> one.duration().compareTo(rule.durationMin()) >= 0)
@@ -101,7 +101,7 @@ final class ObservationFindings {
                                 one.kind(), one.brokerId(), one.kind() == Problem.LIMIT_REFUSING ? one.subject() : ""),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        List<ClusterFinding> findings = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         for (List<Observation> alike : byPlace.values()) {
             findings.add(summary(alike, now));
             alike.forEach(one -> one.partition().ifPresent(partition -> findings.add(detail(one, partition, now))));
@@ -110,13 +110,13 @@ final class ObservationFindings {
     }
 
     /** Describes the observation that has lasted longest, and names the partitions of all. */
-    private static ClusterFinding summary(List<Observation> alike, Instant now) {
+    private static Finding summary(List<Observation> alike, Instant now) {
         Observation first = alike.getFirst();
         List<Integer> broker = List.of(first.brokerId());
         if (first.kind() == Problem.SECURITY || first.kind() == Problem.FILES_DIFFER) {
             // A user who may not describe the cluster gets no cause.
             String cause = first.cause().isEmpty() ? "its settings need attention" : first.cause();
-            return ClusterFinding.ofBrokers(first.kind(), broker, "broker " + first.brokerId() + ": " + cause)
+            return Finding.ofBrokers(first.kind(), broker, "broker " + first.brokerId() + ": " + cause)
                     .withAdvice(ruleOf(first.kind()).orElseThrow().advice());
         }
         List<TopicPartition> partitions = alike.stream()
@@ -126,17 +126,17 @@ final class ObservationFindings {
         String names = partitions.isEmpty() ? "" : " (" + Amount.some(partitions) + ")";
         String others =
                 partitions.isEmpty() && alike.size() > 1 ? " (and " + (alike.size() - 1) + " more of this kind)" : "";
-        return ClusterFinding.ofBrokers(first.kind(), broker, what(first) + names)
+        return Finding.ofBrokers(first.kind(), broker, what(first) + names)
                 .withSince(Optional.of(now.minus(first.duration())))
                 .withDetail(cause(first) + others)
                 .withAdvice(ruleOf(first.kind()).orElseThrow().advice());
     }
 
-    private static ClusterFinding detail(Observation one, TopicPartition partition, Instant now) {
+    private static Finding detail(Observation one, TopicPartition partition, Instant now) {
         Finding explained = new Finding(
                 (one.kind().isNote() ? "has a delay: " : "has a problem: ") + what(one),
                 ruleOf(one.kind()).orElseThrow().advice());
-        return ClusterFinding.ofPartition(one.kind(), partition, explained)
+        return Finding.ofPartition(one.kind(), partition, explained)
                 .at(one.brokerId())
                 .withSince(Optional.of(now.minus(one.duration())))
                 .withDetail(cause(one));

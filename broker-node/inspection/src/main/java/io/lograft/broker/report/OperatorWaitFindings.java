@@ -13,8 +13,8 @@ import java.util.List;
 final class OperatorWaitFindings {
     private OperatorWaitFindings() {}
 
-    static List<ClusterFinding> of(List<Observation> observations) {
-        List<ClusterFinding> findings = new ArrayList<>();
+    static List<Finding> of(List<Observation> observations) {
+        List<Finding> findings = new ArrayList<>();
         List<String> changelogs = observations.stream()
                 .filter(one -> one.kind() == Problem.STREAMS_WAITING)
                 .map(Observation::subject)
@@ -22,13 +22,13 @@ final class OperatorWaitFindings {
                 .sorted()
                 .toList();
         if (!changelogs.isEmpty()) {
-            findings.add(ClusterFinding.ofCluster(
+            findings.add(Finding.ofCluster(
                             Problem.STREAMS_WAITING,
                             "a Kafka Streams application " + StreamsChangelogs.reason(changelogs))
                     .withAdvice(StreamsChangelogs.cure("APPLICATION-ID")));
         }
         if (observations.stream().anyMatch(one -> one.kind() == Problem.SCHEMA_IDS_PAUSED)) {
-            findings.add(ClusterFinding.ofCluster(
+            findings.add(Finding.ofCluster(
                             Problem.SCHEMA_IDS_PAUSED,
                             "the registry refuses new schemas, because mirrored or restored records may name ids that it lacks")
                     .withAdvice("bring those schemas with \"lograft schema import\" if there are any, and then run"

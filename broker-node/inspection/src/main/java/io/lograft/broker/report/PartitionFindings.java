@@ -25,7 +25,7 @@ final class PartitionFindings {
     private final Partition partition;
     private final ClusterDescription cluster;
     private final List<BrokerFencing> fencing;
-    private final List<ClusterFinding> findings = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
 
     private PartitionFindings(
             TopicDescription topic, Partition partition, ClusterDescription cluster, List<BrokerFencing> fencing) {
@@ -41,7 +41,7 @@ final class PartitionFindings {
      * @param partition with the states of its replicas, if the findings are to say how far those are behind
      * @param fencing why brokers are fenced; may be empty
      */
-    static List<ClusterFinding> of(
+    static List<Finding> of(
             TopicDescription topic, Partition partition, ClusterDescription cluster, List<BrokerFencing> fencing) {
         PartitionFindings findings = new PartitionFindings(topic, partition, cluster, fencing);
         if (partition.isOffline()) {
@@ -71,7 +71,7 @@ final class PartitionFindings {
     }
 
     private void add(Problem kind, Finding explained) {
-        findings.add(ClusterFinding.ofPartition(kind, new TopicPartition(topic.name(), partition.number()), explained));
+        findings.add(Finding.ofPartition(kind, new TopicPartition(topic.name(), partition.number()), explained));
     }
 
     /** Names the stopped brokers that could lead, or report their logs to the election. */

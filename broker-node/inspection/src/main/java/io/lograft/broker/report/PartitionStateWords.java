@@ -40,7 +40,7 @@ public final class PartitionStateWords {
     }
 
     /** Returns true if a row with a partition's leader and replicas leaves this finding unexplained. */
-    public static boolean needsSentence(ClusterFinding finding) {
+    public static boolean needsSentence(Finding finding) {
         return OBSERVED.contains(finding.kind());
     }
 }

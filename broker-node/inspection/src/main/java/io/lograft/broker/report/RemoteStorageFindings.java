@@ -25,11 +25,11 @@ public final class RemoteStorageFindings {
     private RemoteStorageFindings() {}
 
     /** Returns the problems of the cluster's remote storage. */
-    public static List<ClusterFinding> ofCluster(StorageStatus status, Instant now) {
-        List<ClusterFinding> findings = new ArrayList<>();
+    public static List<Finding> ofCluster(StorageStatus status, Instant now) {
+        List<Finding> findings = new ArrayList<>();
         List<StorageStatus.Broker> without = only(status, broker -> status.isUsed() && lacksStore(broker));
         if (!without.isEmpty()) {
-            findings.add(ClusterFinding.ofBrokers(
+            findings.add(Finding.ofBrokers(
                     Problem.REMOTE_STORAGE_FAILING,
                     ids(without),
                     "topics use remote storage, but remote.storage.url is not set on " + names(without)));
@@ -37,7 +37,7 @@ public final class RemoteStorageFindings {
         List<StorageStatus.Broker> failing = only(status, RemoteStorageFindings::isFailing);
         failing.stream()
                 .min(Comparator.comparing(broker -> broker.failingSince().orElseThrow()))
-                .ifPresent(first -> findings.add(ClusterFinding.ofBrokers(
+                .ifPresent(first -> findings.add(Finding.ofBrokers(
                                 Problem.REMOTE_STORAGE_FAILING,
                                 ids(failing),
                                 "remote storage has been failing at " + names(failing) + " for "
@@ -48,7 +48,7 @@ public final class RemoteStorageFindings {
         behind.stream()
                 .map(StorageStatus.Broker::behind)
                 .max(Comparator.naturalOrder())
-                .ifPresent(longest -> findings.add(ClusterFinding.ofBrokers(
+                .ifPresent(longest -> findings.add(Finding.ofBrokers(
                                 Problem.UPLOADS_BEHIND,
                                 ids(behind),
                                 "the uploads of " + names(behind) + " are " + Amount.ofSeconds(longest.toSeconds())
@@ -56,7 +56,7 @@ public final class RemoteStorageFindings {
                         .withSince(Optional.of(now.minus(longest)))));
         StorageStatus.BackupTimes backups = status.backups();
         if (isBehind(backups.behind())) {
-            findings.add(ClusterFinding.ofCluster(
+            findings.add(Finding.ofCluster(
                             Problem.BACKUPS_BEHIND,
                             "the backups of metadata or offsets are "
                                     + Amount.ofSeconds(backups.behind().toSeconds()) + " behind")
@@ -78,18 +78,17 @@ public final class RemoteStorageFindings {
     }
 
     /** Returns what blocks the uploads or remote reads of each partition in the status. */
-    static List<ClusterFinding> ofPartitions(StorageStatus status) {
+    static List<Finding> ofPartitions(StorageStatus status) {
         return status.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .flatMap(partition -> ofPartition(status, topic.name(), partition).stream()))
                 .toList();
     }
 
-    private static List<ClusterFinding> ofPartition(
-            StorageStatus status, String topic, StorageStatus.Partition partition) {
-        List<ClusterFinding> findings = new ArrayList<>();
-        BiConsumer<Problem, Finding> add = (kind, explained) -> findings.add(
-                ClusterFinding.ofPartition(kind, new TopicPartition(topic, partition.number()), explained));
+    private static List<Finding> ofPartition(StorageStatus status, String topic, StorageStatus.Partition partition) {
+        List<Finding> findings = new ArrayList<>();
+        BiConsumer<Problem, Finding> add = (kind, explained) ->
+                findings.add(Finding.ofPartition(kind, new TopicPartition(topic, partition.number()), explained));
         for (StorageStatus.Broker leader : only(status, broker -> broker.id() == partition.leader())) {
             String led = "is led by broker " + leader.id();
             if (lacksStore(leader)) {

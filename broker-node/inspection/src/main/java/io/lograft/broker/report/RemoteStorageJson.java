@@ -94,7 +94,7 @@ public final class RemoteStorageJson {
         StorageStatus.BackupTimes backups = status.backups();
         return new Stores(
                 RemoteStorageFindings.ofCluster(status, now).stream()
-                        .map(ClusterFinding::sentence)
+                        .map(Finding::sentence)
                         .toList(),
                 status.brokers().stream().map(RemoteStorageJson::broker).toList(),
                 status.silentBrokers(),

@@ -110,7 +110,7 @@ class ClusterFindingsTest {
         observe(Problem.LIMIT_REFUSING, null, "heap", 20, "");
 
         assertThat(findings().affecting(ORDERS, 1))
-                .extracting(ClusterFinding::what)
+                .extracting(Finding::what)
                 .containsExactly("the limit heap keeps refusing clients at broker 1");
         assertThat(findings().affecting(ORDERS, 2)).isEmpty();
     }
@@ -134,7 +134,7 @@ class ClusterFindingsTest {
 
         assertThat(findings().problems()).isEmpty();
         assertThat(findings().notes())
-                .extracting(ClusterFinding::sentence)
+                .extracting(Finding::sentence)
                 .satisfiesExactly(
                         streams -> assertThat(streams)
                                 .contains("(count-totals-changelog, sum-totals-changelog)", "lograft group release"),
@@ -148,7 +148,7 @@ class ClusterFindingsTest {
 
         assertThat(findings().problems()).isEmpty();
         assertThat(findings().notes())
-                .extracting(ClusterFinding::what)
+                .extracting(Finding::what)
                 .containsExactly(
                         "mirror east is 10 min behind at broker 1 (orders-0)",
                         "the scrub of /data is 2 h behind at broker 1");

@@ -169,7 +169,7 @@ class ClusterHealthDescriberTest {
                 with(List.of(1), 0, new Gaps(1, List.of(), List.of(), false, false), broker, broker, broker);
         assertThat(troubles(three, Optional.empty())).isEmpty();
         assertThat(Snapshots.findings(three, Optional.empty(), Map.of()).notes())
-                .extracting(ClusterFinding::sentence)
+                .extracting(Finding::sentence)
                 .singleElement()
                 .asString()
                 .startsWith("broker 1 is the only voter");

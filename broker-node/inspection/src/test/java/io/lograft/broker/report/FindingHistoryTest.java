@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class FindingHistoryTest {
     private final FindingHistory history = new FindingHistory();
 
-    private static List<ClusterFinding> down(Integer... brokers) {
-        return List.of(ClusterFinding.ofBrokers(Problem.BROKER_NOT_LIVE, List.of(brokers), List.of(brokers) + " down"));
+    private static List<Finding> down(Integer... brokers) {
+        return List.of(Finding.ofBrokers(Problem.BROKER_NOT_LIVE, List.of(brokers), List.of(brokers) + " down"));
     }
 
     @Test

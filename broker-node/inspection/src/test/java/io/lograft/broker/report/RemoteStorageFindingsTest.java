@@ -91,7 +91,7 @@ final class RemoteStorageFindingsTest {
                         List.of(),
                         List.of(new StorageStatus.Topic("orders", true, List.of(partition))),
                         List.of())))
-                .extracting(ClusterFinding::what)
+                .extracting(Finding::what)
                 .containsExactly(
                         "is led by broker 2, whose remote storage is failing (wrong key)",
                         "is 6 min behind with its uploads, and keeps 20 records on the disks until then");

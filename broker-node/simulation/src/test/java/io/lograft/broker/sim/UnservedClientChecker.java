@@ -2,8 +2,8 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
-import io.lograft.broker.report.ClusterFinding;
 import io.lograft.broker.report.ClusterFindings;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.broker.report.TopicImageDescriber;
 import io.lograft.broker.service.ClusterState;
@@ -110,7 +110,7 @@ public final class UnservedClientChecker {
                                                 id.partition()),
                                         partition.leader())
                                 .stream())
-                        .map(ClusterFinding::kind)
+                        .map(Finding::kind)
                         .anyMatch(kind -> !kind.isNote());
     }
 

@@ -3,7 +3,7 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.lograft.broker.report.ClusterFinding;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.PlantedMistakes;
 import io.lograft.broker.sim.world.SimWorld;
@@ -154,9 +154,7 @@ class UnservedClientSimulationTest {
             cluster.unserved().requireHealth();
             outage.strike(cluster);
             world.runUntil(world.nowMs() + OUTAGE_MS);
-            cluster.unserved().findings().problems().stream()
-                    .map(ClusterFinding::kind)
-                    .forEach(kinds::add);
+            cluster.unserved().findings().problems().stream().map(Finding::kind).forEach(kinds::add);
             cluster.heal();
             runUntil(
                     cluster,
