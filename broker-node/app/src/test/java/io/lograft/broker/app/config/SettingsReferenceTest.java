@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the shipped file, the reference and the code to the table of settings. {@code -Dlograft.rewrite=true} writes the first two. */
 final class SettingsReferenceTest {
-    /** These read or write other formats, in which some of the same words are keys. */
-    private static final Set<String> OTHER_FORMATS =
-            Set.of("MetaPropertiesFile.java", "VoterIdentityFile.java", "KafkaListenerTranslator.java");
+    /** These read or write other formats, in which some of the same words are keys. Old Raft logs are such a format. */
+    private static final Set<String> OTHER_FORMATS = Set.of(
+            "MetaPropertiesFile.java", "VoterIdentityFile.java", "KafkaListenerTranslator.java", "LegacySettings.java");
 
     @Test
     void theShippedFileFollowsFromTheTable() throws IOException {
