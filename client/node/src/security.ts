@@ -1,5 +1,6 @@
 // TLS and credentials.
 
+import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
@@ -75,11 +76,11 @@ export function unusableDirectory(directory: string, cause: unknown): LograftErr
   return new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${String(cause)}`);
 }
 
-/** The content without a byte order mark. Windows' PowerShell writes UTF-16. */
+/** The content without a byte order mark. A zero byte is refused too, because UTF-16 is full of them. */
 function text(file: string): string {
   const bytes = readFileSync(file);
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) bytes.swap16();
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/^\uFEFF/, "");
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`${file} is not UTF-8 text; save it as UTF-8`);
+  return new TextDecoder().decode(bytes);
 }
 
 /** Reads a directory that `lograft security` wrote, as the option --security does. */

@@ -11,16 +11,21 @@ const { Link } = require("../dist/connection");
 const { readDirectory } = require("../dist/security");
 const { SecurityReader } = require("../dist/security-reader");
 
-test("files are read as Windows saves them", (context) => {
+test("files are UTF-8, with or without a byte order mark", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "lograft-security-"));
   context.after(() => rmSync(directory, { recursive: true }));
-  writeFileSync(join(directory, "ca.crt"), "\uFEFFPEM", "utf16le");
+  writeFileSync(join(directory, "ca.crt"), "\uFEFFPEM");
   writeFileSync(join(directory, "user"), "\uFEFFann\r\n");
-  writeFileSync(join(directory, "password"), Buffer.from("\uFEFFgrün\r\n", "utf16le").swap16());
+  writeFileSync(join(directory, "password"), "\uFEFFgrün\r\n");
 
   const { ca, user, password } = readDirectory(directory);
 
   assert.deepEqual([ca, user, password], ["PEM", "ann", "grün"]);
+
+  for (const bytes of [Buffer.from("green", "utf16le"), Buffer.from("grün", "latin1")]) {
+    writeFileSync(join(directory, "password"), bytes);
+    assert.throws(() => readDirectory(directory), /password is not UTF-8 text/);
+  }
 });
 
 /** Probes a server at 127.0.0.1 whose certificate has these names, and returns the server name that it was sent. */

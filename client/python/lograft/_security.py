@@ -1,7 +1,6 @@
 """TLS and credentials."""
 
 import base64
-import codecs
 import logging
 import os
 from collections.abc import Callable
@@ -12,11 +11,15 @@ from ._errors import LograftError
 
 
 def _as_utf8(file: Path) -> bytes:
-    """The content without a byte order mark. Windows' PowerShell writes UTF-16."""
-    content = file.read_bytes()
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return content.decode("utf-16").encode()
-    return content.removeprefix(codecs.BOM_UTF8)
+    """The content without a byte order mark. A zero byte is refused too, because UTF-16 is full of them."""
+    refusal = UnicodeError(f"the file {file.name} is not UTF-8 text; save it as UTF-8")
+    try:
+        text = file.read_bytes().decode("utf-8-sig")
+    except UnicodeDecodeError:
+        raise refusal from None
+    if "\0" in text:
+        raise refusal
+    return text.encode()
 
 
 @dataclass(frozen=True)

@@ -2,19 +2,22 @@ package io.lograft.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
  * Reads the CLI's input lines as raw bytes, so that no character decoding alters them. A line ends with LF, CR LF or
- * the end of the input. Not thread-safe.
+ * the end of the input. A UTF-8 byte order mark at the start of the input is no part of the first line. Not thread-safe.
  */
 public final class LineReader {
     public static final int LINE_BYTES_MAX = 8 << 20;
 
     /** The advice for a line that has carriage returns in it. */
     public static final String CONVERT_RETURNS = "if those are line endings, convert them: tr '\\r' '\\n'";
+
+    private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
 
     private final InputStream in;
     private final BooleanSupplier isCutOff;
@@ -54,7 +57,7 @@ public final class LineReader {
             scanned -= lengthBefore - start;
             int read = in.read(buffer, end, buffer.length - end);
             if (read < 0) {
-                if (start == end || isCutOff.getAsBoolean()) {
+                if (start + markBytes(end) == end || isCutOff.getAsBoolean()) {
                     return null;
                 }
                 byte[] rest = line(end);
@@ -79,9 +82,18 @@ public final class LineReader {
     }
 
     private byte[] line(int lineEnd) {
+        int from = start + markBytes(lineEnd);
         count++;
-        int to = lineEnd > start && buffer[lineEnd - 1] == '\r' ? lineEnd - 1 : lineEnd;
-        return Arrays.copyOfRange(buffer, start, to);
+        int to = lineEnd > from && buffer[lineEnd - 1] == '\r' ? lineEnd - 1 : lineEnd;
+        return Arrays.copyOfRange(buffer, from, to);
+    }
+
+    private int markBytes(int lineEnd) {
+        int length = BYTE_ORDER_MARK.length;
+        boolean isMarked = count == 0
+                && lineEnd - start >= length
+                && Arrays.equals(buffer, start, start + length, BYTE_ORDER_MARK, 0, length);
+        return isMarked ? length : 0;
     }
 
     private boolean hasReturn() {

@@ -56,11 +56,7 @@ class SavedFilesTest {
         return Stream.of(
                 new Saved("plain", text, StandardCharsets.UTF_8, RIGHT, ""),
                 new Saved("byte order mark", marked, StandardCharsets.UTF_8, RIGHT, ""),
-                new Saved("UTF-16 little-endian", marked, StandardCharsets.UTF_16LE, RIGHT, ""),
-                new Saved("UTF-16 big-endian", marked, StandardCharsets.UTF_16BE, RIGHT, ""),
-                new Saved("UTF-32", marked, Charset.forName("UTF-32LE"), RIGHT, ""),
                 new Saved("CR LF", text.replace("\n", "\r\n"), StandardCharsets.UTF_8, RIGHT, ""),
-                new Saved("UTF-16 with CR LF", marked.replace("\n", "\r\n"), StandardCharsets.UTF_16LE, RIGHT, ""),
                 new Saved("no last line end", text.strip(), StandardCharsets.UTF_8, RIGHT, ""),
                 new Saved(
                         "spaces at the ends",
@@ -93,9 +89,7 @@ class SavedFilesTest {
         return Stream.of(
                 new Saved("plain", text, StandardCharsets.UTF_8, right, ""),
                 new Saved("byte order mark", marked, StandardCharsets.UTF_8, right, ""),
-                new Saved("UTF-16 little-endian", marked, StandardCharsets.UTF_16LE, right, ""),
-                new Saved("UTF-16 big-endian", marked, StandardCharsets.UTF_16BE, right, ""),
-                new Saved("UTF-16 without its mark", text, StandardCharsets.UTF_16LE, right, ""),
+                new Saved("UTF-16", marked, StandardCharsets.UTF_16LE, List.of(), ": line 1 is not UTF-8 text"),
                 new Saved("CR LF", text.replace("\n", "\r\n"), StandardCharsets.UTF_8, right, ""),
                 new Saved("CR alone", text.replace("\n", "\r"), StandardCharsets.UTF_8, right, ""),
                 new Saved("no last line end", text.strip(), StandardCharsets.UTF_8, right, ""),
@@ -105,7 +99,7 @@ class SavedFilesTest {
                         text.replace("1,", "1,\"by\":\"Jörg\","),
                         LATIN_1,
                         List.of(),
-                        ": it is not UTF-8 text\n"),
+                        ": line 1 is not UTF-8 text"),
                 new Saved(
                         "typographic quotes",
                         text.replace("\"topics\"", "“topics”"),

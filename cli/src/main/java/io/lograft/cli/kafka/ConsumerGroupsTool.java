@@ -146,11 +146,9 @@ final class ConsumerGroupsTool {
     private static TranslatedKafkaCommand resetFromFile(
             KafkaToolCommandLine line, List<String> groups, KafkaToolLookups lookups) {
         String file = line.required("from-file");
-        List<OffsetResetCsv.Row> rows =
-                OffsetResetCsv.read(file, lookups.readVerbatim(file), line.all("group")).stream()
-                        .filter(row ->
-                                !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
-                        .toList();
+        List<OffsetResetCsv.Row> rows = OffsetResetCsv.read(file, lookups.read(file), line.all("group")).stream()
+                .filter(row -> !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
+                .toList();
         Function<String, String> offsets = group -> rows.stream()
                 .filter(row -> row.group().equals(group))
                 .map(row -> row.topic() + ":" + row.partition() + "=" + row.offset())

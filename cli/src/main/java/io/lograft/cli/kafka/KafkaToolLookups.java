@@ -1,6 +1,5 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.model.SettingsText;
 import java.util.List;
 
 /**
@@ -15,10 +14,5 @@ interface KafkaToolLookups {
     List<String> groups(KafkaToolCommandLine line);
 
     /** The text of a file. */
-    String readVerbatim(String file);
-
-    /** Returns the text of a file without the invisible characters that editors and web pages add. */
-    default String read(String file) {
-        return SettingsText.withoutInvisible(readVerbatim(file));
-    }
+    String read(String file);
 }

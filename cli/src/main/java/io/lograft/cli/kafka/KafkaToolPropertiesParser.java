@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.model.SettingsText;
+import io.lograft.model.PropertiesText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ final class KafkaToolPropertiesParser {
     /** Parses the text of a properties file. The file name is for error messages. */
     static Map<String, String> ofText(String text, String file) {
         try {
-            return SettingsText.properties(text);
+            return PropertiesText.parse(text);
         } catch (IllegalArgumentException e) {
             throw new KafkaToolUsageException(file + " is not a properties file: " + e.getMessage());
         }

@@ -17,7 +17,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicListing;
-import io.lograft.model.SettingsText;
+import io.lograft.model.Utf8Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -305,13 +305,13 @@ public final class KafkaTools {
         }
 
         @Override
-        public String readVerbatim(String file) {
+        public String read(String file) {
             try (InputStream in = Files.newInputStream(Path.of(file))) {
                 byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
                 if (bytes.length > FILE_BYTES_MAX) {
                     throw new KafkaToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
                 }
-                return SettingsText.verbatim(bytes);
+                return Utf8Text.decode(bytes);
             } catch (NoSuchFileException e) {
                 throw new KafkaToolUsageException("there is no file " + file);
             } catch (IOException e) {

@@ -15,13 +15,12 @@ import java.util.regex.Pattern;
  * Kafka, a quoted group id has its characters as they are, line breaks too.
  */
 final class OffsetResetCsv {
-    /** Text from web pages has no-break spaces, and files that were joined keep their byte order marks. */
-    private static final String BLANKS = " \\t\\u00a0\\ufeff";
+    private static final String BLANKS = " \\t";
 
     private static final Pattern EMPTY_LINES = Pattern.compile("[" + BLANKS + "\\r\\n]*+");
 
-    /** The group stands first in a file for several groups; it may be quoted and hold commas. */
-    private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]++|\"\")*+\"|[^,\"\\r\\n]*+),)?"
+    /** The group stands first in a file for several groups; only in quotes may it have commas or invisible characters. */
+    private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]++|\"\")*+\"|[^,\"\\r\\n\\u00a0\\ufeff]*+),)?"
             + cell("[A-Za-z0-9._-]+") + "," + cell("[0-9]{1,9}") + "," + cell("[0-9]{1,18}") + "(?:[\\r\\n]|\\z)");
 
     record Row(String group, String topic, int partition, long offset) {}
@@ -43,8 +42,9 @@ final class OffsetResetCsv {
                     ? cells.group().strip()
                     : text.substring(at).lines().findFirst().orElseThrow().strip();
             if (!isRow) {
-                throw new KafkaToolUsageException(
-                        file + " has a line '" + line + "', which is neither like orders,0,4 nor billing,orders,0,4");
+                throw new KafkaToolUsageException(file + " has a line '"
+                        + line.replace("\u00a0", "<no-break space>").replace("\ufeff", "<byte order mark>")
+                        + "', which is neither like orders,0,4 nor billing,orders,0,4");
             }
             if (cells.group(1) == null && groups.isEmpty()) {
                 throw new KafkaToolUsageException(
@@ -71,9 +71,7 @@ final class OffsetResetCsv {
     }
 
     private static String unquoted(String cell) {
-        return cell.startsWith("\"")
-                ? cell.substring(1, cell.length() - 1).replace("\"\"", "\"")
-                : cell.replace('\u00a0', ' ').strip();
+        return cell.startsWith("\"") ? cell.substring(1, cell.length() - 1).replace("\"\"", "\"") : cell.strip();
     }
 
     /** Quotes a group id for CSV, if needed. */

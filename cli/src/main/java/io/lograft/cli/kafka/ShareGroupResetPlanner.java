@@ -55,7 +55,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
                     case "to-current" -> new Current();
                     default -> {
                         String file = line.required(option);
-                        yield new FromFile(OffsetResetCsv.read(file, lookups.readVerbatim(file), line.all("group")));
+                        yield new FromFile(OffsetResetCsv.read(file, lookups.read(file), line.all("group")));
                     }
                 });
     }

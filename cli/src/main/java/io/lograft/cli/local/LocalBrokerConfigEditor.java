@@ -1,7 +1,9 @@
 package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
-import io.lograft.model.SettingsText;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.PropertiesText;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +20,15 @@ import java.util.stream.Stream;
 final class LocalBrokerConfigEditor {
     private LocalBrokerConfigEditor() {}
 
-    /** The text of the file, in any encoding that a broker reads; empty if there is no file. */
+    /** The text of the file; empty if there is no file. */
     static String read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return "";
         }
         try {
-            return SettingsText.strict(Files.readAllBytes(file));
-        } catch (IllegalArgumentException notText) {
-            throw new CliFailure("INVALID_CONFIG", file + " " + notText.getMessage());
+            return Utf8Text.decode(Files.readAllBytes(file));
+        } catch (NotUtf8Exception notText) {
+            throw new CliFailure("INVALID_CONFIG", file + ": " + notText.getMessage());
         }
     }
 
@@ -73,7 +75,7 @@ final class LocalBrokerConfigEditor {
 
     private static Set<String> keysIn(String entry) {
         try {
-            return SettingsText.properties(entry).keySet();
+            return PropertiesText.parse(entry).keySet();
         } catch (IllegalArgumentException malformed) {
             // The line is kept, and the broker says what is wrong with it.
             return Set.of();

@@ -1,6 +1,5 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.LineReader;
 import io.lograft.cli.load.LoadTestRateLimiter;
 import java.io.IOException;
@@ -50,7 +49,7 @@ sealed interface PerfValueSource extends LoadTestRateLimiter.Values<IOException>
 
         private void open() throws IOException {
             in = Files.newInputStream(file);
-            lines = new LineReader(new BomDecodingInputStream(in));
+            lines = new LineReader(in);
         }
 
         @Override

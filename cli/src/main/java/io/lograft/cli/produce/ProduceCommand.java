@@ -1,6 +1,5 @@
 package io.lograft.cli.produce;
 
-import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -19,7 +18,6 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.model.Amount;
 import io.lograft.record.Compression;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,10 +151,9 @@ public final class ProduceCommand extends ConnectedCommand {
         }
         UnaryOperator<ProducerRecord> encoding = start.call(() -> encode.encoding(cluster));
         StoppableInputStream stdin = new StoppableInputStream(System.in);
-        InputStream decoded = new BomDecodingInputStream(stdin);
         ProduceInput lines = input == ProduceLineParser.Form.JSON
-                ? new JsonProduceInput(decoded, stdin::isStopped)
-                : new ProduceInput.Lines(new LineReader(decoded, stdin::isStopped));
+                ? new JsonProduceInput(stdin, stdin::isStopped)
+                : new ProduceInput.Lines(new LineReader(stdin, stdin::isStopped));
         CliFailure unreadable = null;
         if (Terminal.isStdinTerminal()) {
             context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
@@ -265,10 +262,17 @@ public final class ProduceCommand extends ConnectedCommand {
         if (!records.ignoredFields().isEmpty()) {
             context.err().println("note: unknown fields were ignored: " + String.join(", ", records.ignoredFields()));
         }
-        noteReturns(context, lines, records);
+        noteFirstLine(context, lines, records);
     }
 
-    private static void noteReturns(CliContext context, ProduceInput lines, ProduceLineParser records) {
+    private static void noteFirstLine(CliContext context, ProduceInput lines, ProduceLineParser records) {
+        if (records.beginsLikeUtf16()) {
+            context.err()
+                    .println(
+                            "note: the input begins like UTF-16, and its bytes were written as they are; if it is text,"
+                                    + " convert it: iconv -f UTF-16 -t UTF-8");
+            return;
+        }
         if (records.returnsInFirst() > 0 && records.returnsInFirst() >= lines.lineCount()) {
             context.err()
                     .println("note: the " + (lines.lineCount() == 1 ? "one" : "first") + " line has "

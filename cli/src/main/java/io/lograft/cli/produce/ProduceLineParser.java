@@ -44,6 +44,7 @@ final class ProduceLineParser {
     private final byte[] nullMarker;
     private long withoutKey;
     private int returnsInFirst = -1;
+    private boolean beginsLikeUtf16;
 
     ProduceLineParser(String topic, Options options) {
         this.topic = topic;
@@ -63,6 +64,11 @@ final class ProduceLineParser {
         return Math.max(0, returnsInFirst);
     }
 
+    /** Returns true if the first line begins with the byte order mark of UTF-16. */
+    boolean beginsLikeUtf16() {
+        return beginsLikeUtf16;
+    }
+
     /** Returns the unknown JSON fields that were ignored. */
     Set<String> ignoredFields() {
         return json.ignoredFields();
@@ -74,10 +80,9 @@ final class ProduceLineParser {
      */
     ProducerRecord record(byte[] line) {
         if (returnsInFirst < 0 && options.form == Form.TEXT) {
-            returnsInFirst = (int) new String(line, StandardCharsets.ISO_8859_1)
-                    .chars()
-                    .filter(c -> c == '\r')
-                    .count();
+            String first = new String(line, StandardCharsets.ISO_8859_1);
+            returnsInFirst = (int) first.chars().filter(c -> c == '\r').count();
+            beginsLikeUtf16 = first.startsWith("\u00ff\u00fe") || first.startsWith("\u00fe\u00ff");
         }
         ProducerRecord record = options.form == Form.JSON ? ofJson(line) : withHeaders(line);
         for (String header : options.headers) {

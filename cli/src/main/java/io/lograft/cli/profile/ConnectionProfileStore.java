@@ -1,10 +1,11 @@
 package io.lograft.cli.profile;
 
-import io.lograft.broker.text.LenientPropertyValueParser;
+import io.lograft.broker.text.SettingValueChecks;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.OwnerOnlyFileWriter;
-import io.lograft.model.SettingsText;
+import io.lograft.model.PropertiesText;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
@@ -43,11 +44,9 @@ public final class ConnectionProfileStore {
     private static final Pattern LOGICAL_LINE = Pattern.compile("(?m)^(?:\\h*[#!].*|(?:\\\\\\R|\\\\.|.)*+)");
 
     private final Optional<Path> file;
-    private final LenientPropertyValueParser written;
 
     /** The environment alone says where the file is. Without either variable there are no profiles. */
     public ConnectionProfileStore(Map<String, String> environment) {
-        written = new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path)));
         file = directory(environment, "XDG_CONFIG_HOME")
                 .or(() -> directory(environment, "HOME").map(home -> home.resolve(".config")))
                 .map(config -> config.resolve("lograft").resolve("profiles.properties"));
@@ -59,12 +58,12 @@ public final class ConnectionProfileStore {
 
     /** Reads the profiles. There are none if the home directory is inaccessible, as after {@code sudo -u}. */
     public ConnectionProfiles read() {
-        return fromText(text -> parse(SettingsText.properties(text)));
+        return fromText(text -> parse(PropertiesText.parse(text)));
     }
 
     /** Names the keys that have no effect. */
     Optional<String> note() {
-        Set<String> unknown = new TreeSet<>(fromText(SettingsText::properties).keySet());
+        Set<String> unknown = new TreeSet<>(fromText(PropertiesText::parse).keySet());
         unknown.remove(USE);
         read().byName().keySet().forEach(name -> unknown.removeAll(List.of(name + BOOTSTRAP, name + SECURITY)));
         return file.filter(any -> !unknown.isEmpty())
@@ -77,7 +76,7 @@ public final class ConnectionProfileStore {
             return reader.apply("");
         }
         try {
-            return reader.apply(text(file.get()));
+            return reader.apply(Utf8Text.decode(Files.readAllBytes(file.get())));
         } catch (IOException e) {
             throw new CliFailure("STORAGE_ERROR", file.get() + " cannot be read: " + FileErrorMessages.text(e));
         } catch (IllegalArgumentException | CliFailure e) {
@@ -96,6 +95,11 @@ public final class ConnectionProfileStore {
             lock.lock();
             ConnectionProfiles before = read();
             String edited = edited(fromText(text -> text), properties(before), properties(change.apply(before)));
+            try {
+                parse(PropertiesText.parse(edited));
+            } catch (IllegalArgumentException unreadable) {
+                throw new CliFailure("INVALID_CONFIG", "the profile cannot be stored: " + unreadable.getMessage());
+            }
             // A link into a repository of configuration files stays a link.
             OwnerOnlyFileWriter.write(
                     Files.exists(target) ? target.toRealPath() : target, edited.getBytes(StandardCharsets.UTF_8));
@@ -103,35 +107,29 @@ public final class ConnectionProfileStore {
         }
     }
 
-    private static String text(Path file) throws IOException {
-        try {
-            return SettingsText.strict(Files.readAllBytes(file));
-        } catch (IllegalArgumentException notText) {
-            throw new IllegalArgumentException("it " + notText.getMessage(), notText);
-        }
-    }
-
-    private ConnectionProfiles parse(Map<String, String> properties) {
+    private static ConnectionProfiles parse(Map<String, String> properties) {
         ConnectionProfiles profiles = ConnectionProfiles.NONE;
         for (String key : properties.keySet()) {
             if (key.endsWith(BOOTSTRAP)) {
                 String name = key.substring(0, key.length() - BOOTSTRAP.length());
                 profiles = profiles.with(new ConnectionProfile(
                         name,
-                        value(properties, key).orElseThrow(() -> new IllegalArgumentException(key + " has no value")),
-                        Optional.ofNullable(properties.get(name + SECURITY))
-                                .filter(text ->
-                                        !LenientPropertyValueParser.plain(text).isEmpty())
-                                .map(text -> Path.of(written.paths(text.strip())))));
+                        value(properties, key, SettingValueChecks::faultOf)
+                                .orElseThrow(() -> new IllegalArgumentException(key + " has no value")),
+                        value(properties, name + SECURITY, SettingValueChecks::faultOfPaths)
+                                .map(Path::of)));
             }
         }
-        return profiles.using(value(properties, USE));
+        return profiles.using(value(properties, USE, SettingValueChecks::faultOf));
     }
 
-    private static Optional<String> value(Map<String, String> properties, String key) {
-        return Optional.ofNullable(properties.get(key))
-                .map(LenientPropertyValueParser::plain)
-                .filter(text -> !text.isEmpty());
+    private static Optional<String> value(
+            Map<String, String> properties, String key, Function<String, Optional<String>> check) {
+        Optional<String> value = Optional.ofNullable(properties.get(key)).map(String::strip);
+        value.flatMap(check).ifPresent(fault -> {
+            throw new IllegalArgumentException(key + ": " + fault);
+        });
+        return value.filter(text -> !text.isEmpty());
     }
 
     private static Properties properties(ConnectionProfiles profiles) {
@@ -151,7 +149,7 @@ public final class ConnectionProfileStore {
                 .matcher(text)
                 .results()
                 .map(MatchResult::group)
-                .filter(line -> SettingsText.properties(line).keySet().stream()
+                .filter(line -> PropertiesText.parse(line).keySet().stream()
                         .allMatch(key -> Objects.equals(before.get(key), after.get(key))))
                 .forEach(line -> edited.append(line).append('\n'));
         after.entrySet().removeIf(entry -> entry.getValue().equals(before.get(entry.getKey())));

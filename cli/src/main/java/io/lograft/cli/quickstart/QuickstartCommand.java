@@ -1,6 +1,5 @@
 package io.lograft.cli.quickstart;
 
-import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -115,7 +114,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     static List<String> lines(Path source) {
         List<String> lines = new ArrayList<>();
         try (InputStream in = Files.newInputStream(source)) {
-            LineReader reader = new LineReader(new BomDecodingInputStream(in));
+            LineReader reader = new LineReader(in);
             for (byte[] line = reader.next(); line != null; line = reader.next()) {
                 lines.add(new String(line, QuickstartProducer.CHARSET));
             }
@@ -126,7 +125,9 @@ public final class QuickstartCommand implements Callable<Integer> {
             throw new CliFailure(CliFailure.USAGE, "FILE " + source + " is empty");
         }
         if (lines.stream().anyMatch(line -> line.indexOf('\0') >= 0)) {
-            throw new CliFailure(CliFailure.USAGE, "FILE " + source + " is not text: it has bytes that are zero");
+            throw new CliFailure(
+                    CliFailure.USAGE,
+                    "FILE " + source + " is not text: it has bytes that are zero. If it is UTF-16, save it as UTF-8");
         }
         return lines;
     }

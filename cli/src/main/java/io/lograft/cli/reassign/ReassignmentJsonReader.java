@@ -6,11 +6,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.lograft.broker.text.JsonText;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileErrorMessages;
-import io.lograft.model.TextEncoding;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -79,13 +79,13 @@ final class ReassignmentJsonReader {
             if (bytes.length > BYTES_MAX) {
                 throw new CliFailure("INVALID_REQUEST", name + ": larger than " + BYTES_MAX + " bytes");
             }
-            String text = TextEncoding.decode(bytes);
+            String text = Utf8Text.decode(bytes);
             if (Character.isLetter((text.strip() + " ").charAt(0))) {
                 throw new CliFailure("INVALID_REQUEST", name + ": " + NO_JSON);
             }
             return text;
-        } catch (CharacterCodingException e) {
-            throw new CliFailure("INVALID_REQUEST", name + ": it is not UTF-8 text");
+        } catch (NotUtf8Exception e) {
+            throw new CliFailure("INVALID_REQUEST", name + ": " + e.getMessage());
         } catch (NoSuchFileException e) {
             throw new CliFailure("INVALID_REQUEST", "there is no file " + name);
         } catch (IOException e) {

@@ -2,12 +2,12 @@ package io.lograft.cli.schema;
 
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.cli.CliFailure;
+import io.lograft.model.NotUtf8Exception;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
-import io.lograft.model.TextEncoding;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
  * and references.
  */
 final class SchemaFileOptions {
-    /** A file in UTF-16 has twice the bytes of the largest schema. */
-    private static final int BYTES_MAX = 2 * SchemaLimits.BYTES_MAX + 2;
+    /** A file may begin with a byte order mark. */
+    private static final int BYTES_MAX = SchemaLimits.BYTES_MAX + 3;
 
     private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+?)(?::([1-9][0-9]{0,8}|latest))?");
 
@@ -86,9 +86,9 @@ final class SchemaFileOptions {
                     "INVALID_SCHEMA", file + " is larger than the " + SchemaLimits.BYTES_MAX + " bytes of a schema");
         }
         try {
-            return TextEncoding.decode(bytes);
-        } catch (CharacterCodingException notText) {
-            throw new CliFailure("INVALID_SCHEMA", file + " is not text; save it as UTF-8");
+            return Utf8Text.decode(bytes);
+        } catch (NotUtf8Exception notText) {
+            throw new CliFailure("INVALID_SCHEMA", file + ": " + notText.getMessage());
         }
     }
 

@@ -7,7 +7,8 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.WaitNotice;
 import io.lograft.model.Amount;
-import io.lograft.model.SettingsText;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ final class ImportUsersCommand extends SecuritySubcommand {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "A JAAS file, a server.properties, a file of variables or a Compose file.")
+            description = "A JAAS file, a broker's .properties, or a Compose file that ends with .yaml or .yml.")
     private Path file;
 
     @Option(names = "--dry-run", description = "Only show what would be added.")
@@ -101,8 +102,8 @@ final class ImportUsersCommand extends SecuritySubcommand {
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new IllegalArgumentException("it has more than " + FILE_BYTES_MAX + " bytes");
             }
-            return KafkaJaasUserParser.in(SettingsText.lenient(bytes));
-        } catch (IllegalArgumentException unusable) {
+            return KafkaJaasUserParser.in(file.toString(), Utf8Text.decode(bytes));
+        } catch (IllegalArgumentException | NotUtf8Exception unusable) {
             throw new CliFailure("INVALID_CONFIG", file + " cannot be imported: " + unusable.getMessage());
         }
     }

@@ -2,6 +2,8 @@ package io.lograft.cli.security;
 
 import io.lograft.access.Names;
 import io.lograft.broker.text.JaasEntry;
+import io.lograft.broker.text.SettingValueChecks;
+import io.lograft.model.PropertiesText;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,35 +23,26 @@ final class KafkaJaasUserParser {
     /** Bitnami's chart has the second kind in its ConfigMap, the same in every installation. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}|^(\\w+-)?password-placeholder(-[0-9]+)?$");
 
-    private static final Pattern COMPOSE_FILE = Pattern.compile("(?m)^(services|configs):");
-    /** A JAAS file within a Compose file, as the content of a config or in a command. */
-    private static final Pattern EMBEDDED_SECTION = Pattern.compile(
-            "(?m)^\\h*\\w[\\w.-]*\\s*\\{(?=[^}]*LoginModule)(?:\"(?:[^\"\\\\]|\\\\.)*+\"|\\$\\{[^}]*}|[^}])*+}\\s*;?");
-
     private static final Pattern USER_OPTION = Pattern.compile("(?<=\\s)user_([^\\s=]+)\\s*=\\s*\\\\?\"");
     private static final Pattern COMMENT = Pattern.compile("(?m)(^|\\s)([#!]|//).*|(?s:/\\*.*?\\*/)");
-    private static final Pattern JAAS_SECTION = Pattern.compile("(?m)^\\s*\\w[\\w.-]*\\s*\\{");
 
     private final SortedMap<String, String> passwords = new TreeMap<>();
 
     private KafkaJaasUserParser() {}
 
-    /** The passwords by user. Throws IllegalArgumentException, which quotes no password. */
-    static SortedMap<String, String> in(String text) {
+    /**
+     * Returns the passwords by user. The ending of the file's name says which format it has. Throws
+     * IllegalArgumentException, which quotes no password.
+     */
+    static SortedMap<String, String> in(String fileName, String text) {
         KafkaJaasUserParser users = new KafkaJaasUserParser();
-        boolean isCompose = COMPOSE_FILE.matcher(text).find();
-        if (!isCompose && JAAS_SECTION.matcher(text).find()) {
-            users.addJaas(text);
-        } else {
-            KafkaBrokerConfigFileParser.in(text, JaasEntry::isSetting).forEach(users::addJaasSetting);
-            users.addBitnamis(lists(text, BITNAMI_USERS), lists(text, BITNAMI_PASSWORDS));
-        }
-        if (isCompose) {
-            EMBEDDED_SECTION
-                    .matcher(text)
-                    .results()
-                    .forEach(section -> users.addJaas(KafkaBrokerConfigFileParser.asInCompose(section.group())));
+        if (fileName.matches("(?is).*\\.ya?ml")) {
+            ComposeEnvironments.in(text).forEach(users::addVariables);
             users.checkNoneIsLeftOut(text);
+        } else if (fileName.matches("(?is).*\\.properties")) {
+            users.addJaasSettings(PropertiesText.parse(text));
+        } else {
+            users.addJaasFile(text);
         }
         if (users.passwords.isEmpty()) {
             throw new IllegalArgumentException(
@@ -61,8 +54,7 @@ final class KafkaJaasUserParser {
     }
 
     /**
-     * Throws if the text has a user that was not parsed, because YAML and shells allow more syntax than this class
-     * reads.
+     * Throws if the text has a user that was not parsed, such as one in a command or in a config.
      */
     private void checkNoneIsLeftOut(String text) {
         List<String> missing = USER_OPTION
@@ -83,43 +75,57 @@ final class KafkaJaasUserParser {
         JaasEntry.parse(text).forEach(entry -> entry.passwords().forEach(this::add));
     }
 
-    private void addJaasSetting(Map.Entry<String, String> setting) {
+    private void addJaasFile(String text) {
+        List<JaasEntry> entries;
         try {
-            addJaas(setting.getValue());
-        } catch (IllegalArgumentException unusable) {
-            throw new IllegalArgumentException(setting.getKey() + ": " + unusable.getMessage(), unusable);
+            entries = JaasEntry.parse(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(
+                    malformed.getMessage() + " It was read as a JAAS file, because its name does not end with"
+                            + " .properties, .yaml or .yml",
+                    malformed);
         }
+        entries.forEach(entry -> entry.passwords().forEach(this::add));
     }
 
-    /** A list for each service that has the variable. Bitnami's image splits at commas, semicolons and spaces. */
-    private static List<List<String>> lists(String text, String variable) {
-        return KafkaBrokerConfigFileParser.in(text, variable::equals).stream()
-                .map(setting -> Stream.of(setting.getValue().split("[,;\\s]+", -1))
-                        .filter(word -> !word.isEmpty())
-                        .toList())
-                .toList();
+    private void addJaasSettings(Map<String, String> settings) {
+        settings.forEach((name, value) -> {
+            try {
+                if (JaasEntry.isSetting(name)) {
+                    // Kafka's images write a variable into a properties file, where a backslash joins two lines.
+                    addJaas(value.replace("\\\n", ""));
+                }
+            } catch (IllegalArgumentException unusable) {
+                throw new IllegalArgumentException(name + ": " + unusable.getMessage(), unusable);
+            }
+        });
     }
 
-    private void addBitnamis(List<List<String>> names, List<List<String>> secrets) {
-        if (Stream.concat(names.stream(), secrets.stream())
-                .flatMap(List::stream)
-                .anyMatch(word -> word.contains("${"))) {
-            throw new IllegalArgumentException(BITNAMI_USERS + " or " + BITNAMI_PASSWORDS
-                    + " has a placeholder like ${NAME}. Write the values themselves");
-        }
-        if (!sizes(names).equals(sizes(secrets))) {
+    private void addVariables(Map<String, String> variables) {
+        addJaasSettings(variables);
+        List<String> names = words(variables, BITNAMI_USERS);
+        List<String> secrets = words(variables, BITNAMI_PASSWORDS);
+        if (names.size() != secrets.size()) {
             throw new IllegalArgumentException(BITNAMI_PASSWORDS + " must have one password for each user in "
                     + BITNAMI_USERS + ". Commas, semicolons and spaces separate them");
         }
-        for (int service = 0; service < names.size(); service++) {
-            for (int i = 0; i < names.get(service).size(); i++) {
-                add(names.get(service).get(i), secrets.get(service).get(i));
-            }
+        for (int i = 0; i < names.size(); i++) {
+            add(names.get(i), secrets.get(i));
         }
     }
 
-    private static List<Integer> sizes(List<List<String>> lists) {
-        return lists.stream().map(List::size).toList();
+    /** Bitnami's image splits at commas, semicolons and spaces. */
+    private static List<String> words(Map<String, String> variables, String name) {
+        String value = variables.getOrDefault(name, "");
+        if (value.contains("${")) {
+            throw new IllegalArgumentException(name + " has a placeholder like ${NAME}. Write the values themselves");
+        }
+        SettingValueChecks.faultOfQuotes(value).ifPresent(fault -> {
+            throw new IllegalArgumentException(name + ": " + fault);
+        });
+        return Stream.of(value.split("[,;\\s]+", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 
     private void add(String user, String password) {

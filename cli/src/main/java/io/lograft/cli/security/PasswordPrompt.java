@@ -1,12 +1,11 @@
 package io.lograft.cli.security;
 
-import io.lograft.cli.BomDecodingInputStream;
+import io.lograft.cli.LineReader;
 import io.lograft.cli.Terminal;
-import java.io.BufferedReader;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
@@ -36,14 +35,16 @@ final class PasswordPrompt {
                 throw new IllegalArgumentException(
                         "cannot prompt for a password while the output is redirected; use --password-file");
             }
-            String line = new BufferedReader(
-                            new InputStreamReader(new BomDecodingInputStream(System.in), StandardCharsets.UTF_8))
-                    .readLine();
+            byte[] line = new LineReader(System.in).next();
             if (line == null) {
                 throw new IllegalArgumentException(
                         "standard input has no password; there are also --password-file and --generate");
             }
-            return line;
+            try {
+                return Utf8Text.decode(line).lines().findFirst().orElse("");
+            } catch (NotUtf8Exception notText) {
+                throw new IllegalArgumentException("the password on standard input is not UTF-8 text", notText);
+            }
         }
         char[] first = console.readPassword("Password of %s: ", user);
         if (first == null || !Arrays.equals(first, console.readPassword("Once more: "))) {

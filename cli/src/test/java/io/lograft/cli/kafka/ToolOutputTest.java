@@ -400,8 +400,8 @@ class ToolOutputTest {
         Path file = directory.resolve("client.properties");
         for (byte[] content : List.of(
                 new byte[0],
-                "security.protocol = plaintext \r\n\r\n".getBytes(StandardCharsets.UTF_16),
-                "# Zürich\ngroup.id: app".getBytes(StandardCharsets.ISO_8859_1))) {
+                "\ufeffsecurity.protocol = plaintext \r\n\r\n".getBytes(StandardCharsets.UTF_8),
+                "# Zürich\ngroup.id: app".getBytes(StandardCharsets.UTF_8))) {
             Files.write(file, content);
             assertThat(run("kafka-topics.sh", "--list", "--command-config", file.toString()))
                     .isZero();

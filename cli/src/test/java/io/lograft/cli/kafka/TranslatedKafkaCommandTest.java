@@ -36,7 +36,7 @@ class TranslatedKafkaCommandTest {
         }
 
         @Override
-        public String readVerbatim(String file) {
+        public String read(String file) {
             return switch (file) {
                 case "delete.json" ->
                     "{\"partitions\":[{\"topic\":\"orders\",\"partition\":1,\"offset\":-1}],\"version\":1}";

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.lograft.broker.app.process.ProcessIdentity;
-import io.lograft.model.SettingsText;
+import io.lograft.model.PropertiesText;
 import java.io.StringReader;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class LocalClusterLayoutTest {
         String next = layout(3).configText(2, Set.of(), LocalBrokerConfigEditor.with(former, settings));
 
         assertThat(LocalBrokerConfigEditor.has(next, settings)).isTrue();
-        assertThat(SettingsText.properties(next)).containsAllEntriesOf(settings);
+        assertThat(PropertiesText.parse(next)).containsAllEntriesOf(settings);
         assertThat(next).doesNotContain("even");
     }
 

@@ -10,6 +10,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.Fault;
+import io.lograft.model.TopicPartition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,10 +56,20 @@ class ProduceCommandTest {
     }
 
     @Test
-    void textThatIsNotWhatItsMarkSaysIsRefused() {
-        assertThat(produce(new byte[] {(byte) 0xff, (byte) 0xfe, 0, (byte) 0xdc, 'a', 0}))
-                .isEqualTo(1);
-        assertThat(err).endsWith("standard input cannot be read: it begins like UTF-16LE text, but is not valid\n");
+    void bytesThatBeginLikeUtf16AreWrittenAsTheyAre() {
+        byte[] first = {(byte) 0xff, (byte) 0xfe, 'a'};
+        byte[] second = {(byte) 0xff, (byte) 0xfe, 'b'};
+
+        assertThat(produce(
+                        new byte[] {(byte) 0xff, (byte) 0xfe, 'a', '\n', (byte) 0xff, (byte) 0xfe, 'b', '\n'},
+                        "--partition",
+                        "0"))
+                .isZero();
+
+        assertThat(fake.records(new TopicPartition("orders", 0)))
+                .extracting(record -> record.value())
+                .containsExactly(first, second);
+        assertThat(err).contains("note: the input begins like UTF-16");
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.lograft.cli.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.cli.Main;
 import io.lograft.client.fake.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,10 +133,27 @@ class ConnectionProfileCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFileIsReadAsAnEditorSavesIt(String charset) throws IOException {
+    @ValueSource(strings = {"a.security=~/files", "a.security=/files # old", "use=\"a\""})
+    void theSyntaxOfAShellIsRefused(String line) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.writeString(file, "\ufeffshop.bootstrap = \"localhost:1\"\r\nuse=shop \r\n", Charset.forName(charset));
+        Files.writeString(file, "a.bootstrap=localhost:1\n" + line);
+
+        fails("profile list", file + " is damaged, so edit or delete it: " + line.substring(0, line.indexOf('=')));
+    }
+
+    @Test
+    void aProfileThatCouldNotBeReadIsNotStored() {
+        ConnectionProfile profile = new ConnectionProfile("a", "localhost:1", Optional.of(Path.of("/a$b")));
+
+        assertThatThrownBy(() -> new ConnectionProfileStore(environment).change(all -> all.with(profile)))
+                .hasMessageContaining("cannot be stored");
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void theFileIsReadAsAnEditorSavesIt() throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "\ufeffshop.bootstrap = localhost:1\r\nuse=shop \r\n");
 
         assertThat(succeeds("profile list")).containsPattern("(?m)^shop +yes +localhost:1");
     }
@@ -165,7 +182,7 @@ class ConnectionProfileCommandTest {
     @Test
     void linesThatAPersonWroteAreUnderstoodOrNamedAndStay() throws IOException {
         String lines =
-                "# Ours\na.bootstrap=localhost:1,\\\n  localhost:2 # old\n\na.security=~/files\ndev.bootstrap.servers=localhost:3\n";
+                "# Ours\na.bootstrap=localhost:1,\\\n  localhost:2\n\na.security=/files\ndev.bootstrap.servers=localhost:3\n";
         Files.createDirectories(file.getParent());
         Files.writeString(file, lines);
 
@@ -174,7 +191,7 @@ class ConnectionProfileCommandTest {
         assertThat(err).contains("ignored", "dev.bootstrap.servers");
         assertThat(file).hasContent(lines + "use=a\n");
         assertThat(new ConnectionProfileStore(environment).read().inUse())
-                .contains(new ConnectionProfile("a", "localhost:1,localhost:2", Optional.of(home.resolve("files"))));
+                .contains(new ConnectionProfile("a", "localhost:1,localhost:2", Optional.of(Path.of("/files"))));
     }
 
     private String succeeds(String line) {

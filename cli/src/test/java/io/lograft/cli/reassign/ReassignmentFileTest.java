@@ -106,13 +106,13 @@ class ReassignmentFileTest {
     }
 
     @Test
-    void aFileInUtf16IsReadAndOneInACodePageIsRefused() throws IOException {
+    void aFileInUtf8IsReadAndOneInACodePageIsRefused() throws IOException {
         String text = "{\"partitions\":[{\"topic\":\"a\",\"partition\":0,\"replicas\":[1]}],\"by\":\"Jörg\"}";
-        Files.write(file, ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE));
+        Files.write(file, ("\uFEFF" + text).getBytes(StandardCharsets.UTF_8));
         assertThat(ReassignmentFile.assignment(file.toString())).hasSize(1);
         Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> ReassignmentFile.assignment(file.toString()))
-                .hasMessage(file + ": it is not UTF-8 text");
+                .hasMessage(file + ": line 1 is not UTF-8 text; save the file as UTF-8");
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.testing.LoadBalancedServer;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +31,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry's client against a server with TLS. It is in this package, which can issue certificates. */
 @Tag("slow")
@@ -110,16 +107,13 @@ final class HttpRegistryTest {
         assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("there is no directory");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void takesFilesAsWindowsSavesThem(String charset) throws IOException {
+    @Test
+    void takesFilesAsWindowsSavesThem() throws IOException {
         Map<String, String> texts =
                 Map.of("user", "a\n", "password", "b", "ca.crt", Files.readString(files.resolve("ca.crt")));
         for (Map.Entry<String, String> text : texts.entrySet()) {
             Files.writeString(
-                    files.resolve(text.getKey()),
-                    "\ufeff" + text.getValue().replace("\n", "\r\n"),
-                    Charset.forName(charset));
+                    files.resolve(text.getKey()), "\ufeff" + text.getValue().replace("\n", "\r\n"));
         }
         assertThat(registry(url).fetch("/login")).isEqualTo("Basic YTpi");
 

@@ -11,7 +11,6 @@ import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.command.Mirror;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,13 +29,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mirror's PEM files against a socket that shakes hands and closes. This package can issue certificates. */
 @Tag("slow")
 final class MirrorOverTlsTest {
-    private static final String OWN = "ssl.certificate.location=tls.crt\nssl.key.location=tls.key\n";
+    private static final String OWN = "ssl.keystore.type=PEM\nssl.keystore.location=own.pem\n";
 
     private Path files;
     private SSLServerSocket listener;
@@ -47,11 +44,11 @@ final class MirrorOverTlsTest {
         CertificateAuthorityDirectory issued = new CertificateAuthorityDirectory(root.resolve("issued"));
         issued.create(Map.of(1, List.of("127.0.0.1")), Duration.ofDays(1));
         files = Files.createDirectory(root.resolve("mirrors"));
-        for (String name : List.of("ca.crt", "tls.crt", "tls.key")) {
-            String asOnWindows =
-                    "\ufeff" + Files.readString(issued.broker(1).resolve(name)).replace("\n", "\r\n");
-            Files.writeString(files.resolve(name), asOnWindows, StandardCharsets.UTF_16LE);
-        }
+        Files.copy(issued.broker(1).resolve("ca.crt"), files.resolve("ca.crt"));
+        Files.writeString(
+                files.resolve("own.pem"),
+                Files.readString(issued.broker(1).resolve("tls.key"))
+                        + Files.readString(issued.broker(1).resolve("tls.crt")));
         TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {new LiveKeys(own::content)}, new TrustManager[] {new LiveTrust(own::content)}, null);
@@ -71,22 +68,26 @@ final class MirrorOverTlsTest {
         listener.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ssl.ca.location=ca.crt", "ssl.truststore.location=ca.crt"})
-    void theCertificatesBesideTheFileAreUsed(String authority) throws Exception {
-        assertThat(connect(OWN + authority)).hasMessageContaining("has closed the connection");
+    @Test
+    void aPemFileWithoutItsTypeIsExplained() {
+        assertThat(connect(OWN + "ssl.truststore.location=ca.crt")).hasMessageContaining("ssl.truststore.type=PEM");
+    }
+
+    @Test
+    void theCertificatesBesideTheFileAreUsed() throws Exception {
+        assertThat(connect(OWN + "ssl.truststore.type=PEM\nssl.truststore.location=ca.crt"))
+                .hasMessageContaining("has closed the connection");
 
         assertThat(client.get(1, TimeUnit.MINUTES)).startsWith("CN=");
     }
 
     @Test
     void theKeyForAnUnknownAuthorityIsNamed() {
-        assertThat(connect(OWN))
-                .hasMessageContaining("Name its CA with ssl.truststore.location or ssl.ca.location in kcat.conf");
+        assertThat(connect(OWN)).hasMessageContaining("Name its CA with ssl.truststore.location in client.properties");
     }
 
     private Throwable connect(String lines) {
-        Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "kcat.conf", "");
+        Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "client.properties", "");
         return catchThrowable(() -> {
             Files.writeString(files.resolve(source.configFile()), "security.protocol=ssl\n" + lines);
             try (KafkaMirrorSourceClient cluster = new KafkaMirrorSourceClient(

@@ -8,7 +8,6 @@ import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.TlsFiles;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,17 +73,17 @@ class SecurityFilesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "rsa:2048, -traditional, UTF-8",
-        "rsa:2048, '', UTF-16",
-        "ec -pkeyopt ec_paramgen_curve:P-256, -traditional, UTF-8",
-        "ec -pkeyopt ec_paramgen_curve:P-384, -traditional, UTF-8"
+        "rsa:2048, -traditional",
+        "rsa:2048, ''",
+        "ec -pkeyopt ec_paramgen_curve:P-256, -traditional",
+        "ec -pkeyopt ec_paramgen_curve:P-384, -traditional"
     })
     @Tag("slow")
-    void keysAreReadAsOpensslAndEditorsSaveThem(String kind, String form, Charset encoding) throws Exception {
+    void keysAreReadAsOpensslAndEditorsSaveThem(String kind, String form) throws Exception {
         openssl("req -x509 -nodes -text -subj /O=shop/CN=alice -keyout made.key -out tls.crt -newkey " + kind);
         openssl("pkey -in made.key -out tls.key " + form);
         Path key = root.resolve("tls.key");
-        Files.writeString(key, Files.readString(key).replace("\n", "\r\n"), encoding);
+        Files.writeString(key, "\ufeff" + Files.readString(key).replace("\n", "\r\n"));
 
         assertThat(Certificates.commonName(
                         TlsFiles.read(root.resolve("tls.crt"), key).certificate()))

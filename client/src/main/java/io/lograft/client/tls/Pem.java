@@ -1,11 +1,11 @@
 package io.lograft.client.tls;
 
-import io.lograft.model.TextEncoding;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -39,16 +39,18 @@ public final class Pem {
 
     private Pem() {}
 
-    /** Reads a small text file, and detects its encoding. */
+    /** Reads a small text file. */
     public static String text(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return TextEncoding.decode(in.readNBytes(FILE_BYTES_MAX));
+            return Utf8Text.decode(in.readNBytes(FILE_BYTES_MAX));
         } catch (NoSuchFileException missing) {
             throw new IOException("there is no file " + file, missing);
         } catch (AccessDeniedException denied) {
             throw new IOException("this user may not read " + file, denied);
-        } catch (CharacterCodingException binary) {
-            throw new IOException(file + " is not a PEM file; openssl converts DER and PKCS#12 to PEM", binary);
+        } catch (NotUtf8Exception binary) {
+            throw new IOException(
+                    file + " is not a PEM file in UTF-8; save it as UTF-8. openssl converts DER and PKCS#12 to PEM",
+                    binary);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.client.tls;
 
+import io.lograft.model.NotUtf8Exception;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class SecretFile implements Supplier<String> {
         try {
             return Pem.text(file);
         } catch (IOException unreadable) {
-            throw unreadable.getCause() instanceof CharacterCodingException
+            throw unreadable.getCause() instanceof NotUtf8Exception
                     ? new IOException(file + " is not UTF-8 text; save it as UTF-8", unreadable.getCause())
                     : unreadable;
         }

@@ -160,7 +160,7 @@ class ImageJavaTest {
         }
     }
 
-    /** A broker accepts tickets, and a command and a mirror get them. The mirror has kcat's file, with a relative path. */
+    /** A broker accepts tickets, and a command and a mirror get them. The mirror's keytab has a relative path. */
     @Test
     @Tag("kerberos")
     @Tag("long")
@@ -179,17 +179,18 @@ class ImageJavaTest {
 
             Path files = Files.createDirectory(directory.resolve("mirrors"));
             Files.copy(source.kdc.keytab("orders/mirror"), files.resolve("mirror.keytab"));
-            Files.writeString(files.resolve("kcat.conf"), """
+            Files.writeString(files.resolve("old.properties"), """
                     bootstrap.servers=%s
                     security.protocol=sasl_plaintext
-                    sasl.kerberos.principal=orders/mirror
-                    sasl.kerberos.keytab=mirror.keytab
+                    sasl.kerberos.service.name=kafka
+                    sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true \\
+                        storeKey=true doNotPrompt=true keyTab="mirror.keytab" principal="orders/mirror";
                     """.formatted(source.inside()));
             copy.runOn(java);
             copy.surround(1, source.kdc.variables());
             copy.start(directory.resolve("copy"), "mirror.config.dir=" + files);
             Operator operator = new Operator(copy);
-            operator.runs("mirror create old --topic orders --from-config kcat.conf --from " + source.inside());
+            operator.runs("mirror create old --topic orders --from-config old.properties --from " + source.inside());
             operator.sees("consume orders --from-beginning --until-end", "by ticket");
         }
     }

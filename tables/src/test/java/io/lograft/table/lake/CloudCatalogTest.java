@@ -59,8 +59,8 @@ class CloudCatalogTest {
         return "file:"
                 + Files.writeString(
                         directory.resolve("keys"),
-                        "AWS_ACCESS_KEY_ID=WORKER\nAWS_SECRET_ACCESS_KEY=" + secret
-                                + "\nAWS_SESSION_TOKEN=worker-token\n");
+                        "[default]\naws_access_key_id=WORKER\naws_secret_access_key=" + secret
+                                + "\naws_session_token=worker-token\n");
     }
 
     private IcebergTableCatalog catalogWith(Optional<String> credentials) {

@@ -5,7 +5,8 @@ import io.lograft.broker.kafka.source.KafkaClientConfigParser;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.SettingsText;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +46,12 @@ public record MirrorClientConfigReader(Optional<String> directory) {
             if (Files.size(file) > BYTES_MAX) {
                 throw refusal(name + " has more than " + BYTES_MAX + " bytes");
             }
-            text = SettingsText.lenient(Files.readAllBytes(file));
+            text = Utf8Text.decode(Files.readAllBytes(file));
+        } catch (NotUtf8Exception notText) {
+            throw KafkaClientConfigParser.refusal(source, notText.getMessage());
         } catch (IOException unreadable) {
             throw refusal(name + " in " + setting + " cannot be read ("
                     + unreadable.getClass().getSimpleName() + ")");
-        }
-        if (text.indexOf(0) >= 0) {
-            throw refusal(name + " in " + setting + " is not text; name the client.properties, saved as UTF-8");
         }
         Map<String, String> settings = KafkaClientConfigParser.parse(source, text);
         new MirrorCertificateResolver(source, Path.of(directory.get()), settings).resolve();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.command.Mirror;
 import java.io.IOException;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,13 +36,14 @@ class MirrorClientConfigReaderTest {
                 .hasMessageContaining("Set mirror.config.dir");
     }
 
-    @ParameterizedTest
-    @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "ISO-8859-1,false"})
-    void theFileIsReadHoweverItWasSaved(String charset, boolean hasMark) throws IOException {
-        String text = "security.protocol\u00a0= SSL \r\n# J\u00fcrgen\r\n\r\nssl.key.password=gr\u00fcn";
-        Files.writeString(root.resolve("old"), (hasMark ? "\ufeff" : "") + text, Charset.forName(charset));
-
+    @Test
+    void theFileIsUtf8() throws IOException {
+        String text = "security.protocol = SSL \r\n\r\nssl.key.password=gr\u00fcn";
+        Files.writeString(root.resolve("old"), "\ufeff" + text);
         assertThat(read("old")).isEqualTo(Map.of("security.protocol", "SSL", "ssl.key.password", "gr\u00fcn"));
+
+        Files.writeString(root.resolve("old"), text, StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> read("old")).hasMessageStartingWith("old cannot be used: line 3 is not UTF-8 text");
     }
 
     @Test
@@ -52,7 +53,7 @@ class MirrorClientConfigReaderTest {
 
         Path store = Files.write(root.resolve("service.p12"), new byte[] {0x30, (byte) 0x82, 0, 1});
         assertThat(read("old")).containsEntry("ssl.keystore.location", store.toString());
-        assertThatThrownBy(() -> read("service.p12")).hasMessageContaining("is not text");
+        assertThatThrownBy(() -> read("service.p12")).hasMessageContaining("is not UTF-8 text");
     }
 
     @ParameterizedTest

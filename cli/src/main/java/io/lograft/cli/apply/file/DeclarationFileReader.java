@@ -5,11 +5,9 @@ import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TextEncoding;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,21 +58,9 @@ public final class DeclarationFileReader {
 
     private static String text(String file, InputStream in, DeclarationParser parser) {
         try {
-            return text(parser.limits().read(in));
+            return Utf8Text.decode(parser.limits().read(in));
         } catch (IOException unreadable) {
             throw new CliFailure("INPUT", "cannot read " + file + ": " + FileErrorMessages.text(unreadable));
-        }
-    }
-
-    /** Decodes UTF-8 or UTF-16, with or without a byte order mark. */
-    static String text(byte[] bytes) throws IOException {
-        try {
-            return TextEncoding.decode(bytes);
-        } catch (CharacterCodingException notText) {
-            String lenient = new String(bytes, StandardCharsets.UTF_8);
-            long line =
-                    lenient.substring(0, lenient.indexOf('\uFFFD') + 1).lines().count();
-            throw new IOException("line " + Math.max(1, line) + " is not valid text; save the file as UTF-8", notText);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.apply.model.Declarations;
 import io.lograft.cli.apply.model.FilePosition;
 import io.lograft.model.SchemaDefinition;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ record DeclaredSubjectParser(Path directory, DeclarationSizeLimits limits) {
 
     private String read(String name, FilePosition position) {
         try (InputStream in = Files.newInputStream(directory.resolve(name))) {
-            return DeclarationFileReader.text(limits.read(in));
+            return Utf8Text.decode(limits.read(in));
         } catch (IOException unreadable) {
             throw position.mistake("cannot read " + name + ": " + FileErrorMessages.text(unreadable));
         } catch (InvalidPathException malformed) {

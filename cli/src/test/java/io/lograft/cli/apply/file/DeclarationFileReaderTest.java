@@ -10,7 +10,6 @@ import io.lograft.model.SchemaDefinition;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people and their tools write them, and the messages for their mistakes. */
 @Tag("slow")
@@ -76,10 +74,9 @@ class DeclarationFileReaderTest {
         assertIsPlain(read(Files.writeString(directory.resolve("f"), text)));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aByteOrderMarkNamesTheEncoding(String charset) throws IOException {
-        byte[] bytes = ("\uFEFF" + PLAIN).getBytes(Charset.forName(charset));
+    @Test
+    void aByteOrderMarkIsIgnored() throws IOException {
+        byte[] bytes = ("\uFEFF" + PLAIN).getBytes(StandardCharsets.UTF_8);
         assertIsPlain(DeclarationFileReader.read(List.of("-"), new ByteArrayInputStream(bytes)));
     }
 
@@ -194,7 +191,7 @@ class DeclarationFileReaderTest {
         Path file = Files.writeString(directory.resolve("f"), "# Nothing.\n");
         assertThatThrownBy(() -> read(file)).hasMessageStartingWith("nothing is declared in");
         Files.writeString(file, PLAIN, StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> read(file)).hasMessageContaining("line 8 is not valid text; save the file as UTF-8");
+        assertThatThrownBy(() -> read(file)).hasMessageContaining("line 8 is not UTF-8 text; save the file as UTF-8");
     }
 
     private static Declarations read(Path path) throws IOException {

@@ -1,14 +1,13 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.group.GroupMemberTimeouts;
-import io.lograft.broker.text.LenientPropertyValueParser;
+import io.lograft.broker.text.SettingValueChecks;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.SettingValue;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class ConfigLoader {
     private static final String ENVIRONMENT_PREFIX = "LOGRAFT_";
+    private static final String HOME_VARIABLE = "LOGRAFT_HOME";
 
     /** Variables that are not configuration keys: they steer the launcher and the commands. */
     private static final Set<String> OTHER_VARIABLES = Set.of(
@@ -39,7 +39,7 @@ public final class ConfigLoader {
             "LOGRAFT_SECURITY",
             "LOGRAFT_PROFILE",
             "LOGRAFT_RACK",
-            "LOGRAFT_HOME",
+            HOME_VARIABLE,
             "LOGRAFT_VERSION",
             "LOGRAFT_JAVA_HOME",
             "LOGRAFT_JAVA_OPTS",
@@ -81,8 +81,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads and checks the configuration. Touches the disk only to read {@code file} and to see whether directories
-     * exist.
+     * Reads and checks the configuration. Touches the disk only to read {@code file} and to see whether the log
+     * directories have data.
      *
      * @param file properties file, absent for none
      * @param environment the process environment
@@ -104,11 +104,11 @@ public final class ConfigLoader {
     public static LoadedBrokerConfig read(KafkaServerProperties file, Map<String, String> environment)
             throws ConfigException {
         ConfigLoader loader = new ConfigLoader(environment);
-        file.settings().forEach((name, text) -> loader.put(name, name, text, file.origin()));
+        file.settings().forEach((name, text) -> loader.put(name, name, loader.withHome(text), file.origin()));
         loader.readEnvironment();
         file.settings().forEach((name, text) -> {
             if (file.overridden().contains(name)) {
-                loader.put(name, name, text, "--override");
+                loader.put(name, name, loader.withHome(text), "--override");
             }
         });
         loader.notes.addAll(file.notes());
@@ -118,6 +118,13 @@ public final class ConfigLoader {
         loader.put(variables, variables, "false", file.origin());
         loader.isPlaintextMeant = true;
         return loader.finish();
+    }
+
+    /** The shipped {@code server.properties} has its data in the installation, which the launcher names. */
+    private String withHome(String text) {
+        String start = "${" + HOME_VARIABLE + "}";
+        String home = environment.getOrDefault(HOME_VARIABLE, "");
+        return text.startsWith(start) && !home.isEmpty() ? home + text.substring(start.length()) : text;
     }
 
     private void readFile(Path file) throws ConfigException {
@@ -150,7 +157,7 @@ public final class ConfigLoader {
 
     private void readKafkaVariables(boolean hasFile) throws ConfigException {
         Map<String, String> own = new HashMap<>();
-        settings.forEach((key, setting) -> own.put(key, LenientPropertyValueParser.plain(setting.text())));
+        settings.forEach((key, setting) -> own.put(key, setting.text().strip()));
         KafkaEnvironmentVariables variables =
                 KafkaEnvironmentVariables.read(environment, own, hasFile, LocalMachineProbe.real());
         variables.settings().forEach((key, text) -> put(key, key, text, KafkaEnvironmentVariables.ORIGIN));
@@ -263,7 +270,7 @@ public final class ConfigLoader {
                 continue;
             }
             try {
-                String text = normalizedText(key, setting);
+                String text = checkedText(key, setting);
                 Object value = BrokerConfigValues.read(key, new SettingValue(text, setting.origin()));
                 if (key.isAdjusted(text)) {
                     notes.add(key.key() + "=" + text + " from " + setting.origin() + " is changed to " + key.plain(text)
@@ -302,33 +309,17 @@ public final class ConfigLoader {
         return new LoadedBrokerConfig(config, changes, notes, all);
     }
 
-    /**
-     * Returns a setting's text as the user presumably meant it, such as without quotes, and adds a note if that
-     * differs.
-     */
-    private String normalizedText(Setting<?> key, SettingValue setting) throws ConfigException {
+    /** Returns a setting's text, unless that has the syntax of a shell. */
+    private String checkedText(Setting<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
-        boolean isPath = PATHS.contains(key);
-        String meant;
-        try {
-            meant = isPath
-                    ? new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path)))
-                            .paths(
-                                    key.equals(SaslConfigParser.KEYTAB)
-                                            ? SaslConfigParser.withoutKeytabType(written)
-                                            : written)
-                    : LenientPropertyValueParser.plain(written);
-        } catch (IllegalArgumentException e) {
+        String text = key.equals(SaslConfigParser.KEYTAB) ? SaslConfigParser.withoutKeytabType(written) : written;
+        Optional<String> fault =
+                PATHS.contains(key) ? SettingValueChecks.faultOfPaths(text) : SettingValueChecks.faultOf(text);
+        if (fault.isPresent()) {
             throw BrokerConfigValues.refusal(
-                    key, new SettingValue(written, setting.origin()), " (" + e.getMessage() + ")", key.allowed());
+                    key, new SettingValue(written, setting.origin()), " (" + fault.get() + ")", key.allowed());
         }
-        if (!meant.equals(written)) {
-            notes.add(key.key() + " from " + setting.origin() + " is read as " + meant);
-        } else if (isPath && !LenientPropertyValueParser.plain(written).equals(written)) {
-            notes.add(key.key() + " from " + setting.origin()
-                    + " is taken literally, as there are directories of that name: " + written);
-        }
-        SettingUnit.secondsNote(key.key(), meant).ifPresent(notes::add);
-        return meant;
+        SettingUnit.secondsNote(key.key(), text).ifPresent(notes::add);
+        return text;
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.text.LenientPropertyValueParser;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
@@ -73,7 +72,7 @@ record KafkaEnvironmentVariables(
         if (kafka.isEmpty() || enabled.equalsIgnoreCase("false")) {
             return new KafkaEnvironmentVariables(new TreeMap<>(), List.of(), List.of(), false);
         }
-        List<String> directories = directories(environment, own, machine);
+        List<String> directories = directories(own);
         boolean hasData = directories.stream().anyMatch(logs -> machine.exists(logs + "/meta.properties"));
         boolean hasOlderData = hasData
                 && directories.stream().noneMatch(logs -> machine.exists(logs + "/" + StorageConfig.VARIABLES_MARK));
@@ -85,12 +84,16 @@ record KafkaEnvironmentVariables(
             return new KafkaEnvironmentVariables(new TreeMap<>(), List.of(note), List.of(), false);
         }
         boolean isBroker = OF_A_BROKER.stream().anyMatch(kafka::containsKey);
+        if (isBroker) {
+            // A listener in quotes would not be seen to ask for security.
+            KafkaServerProperties.checkValues(kafka, ORIGIN);
+        }
         boolean setsAddresses = isBroker && ownAddresses(own).isEmpty();
         List<String> notes = new ArrayList<>();
-        if (isBroker && !setsAddresses && protocols(kafka).asksForSecurity()) {
+        if (isBroker && !setsAddresses && new ListenerSecurityProtocols(kafka).asksForSecurity()) {
             notes.add(overruleSecureListeners(kafka, own));
         }
-        boolean hasSasl = setsAddresses && protocols(kafka).hasSasl();
+        boolean hasSasl = setsAddresses && new ListenerSecurityProtocols(kafka).hasSasl();
         if (hasSasl) {
             BitnamiSaslTranslator bitnami = new BitnamiSaslTranslator(environment);
             bitnami.settings().forEach(kafka::putIfAbsent);
@@ -122,12 +125,6 @@ record KafkaEnvironmentVariables(
                 .toList();
     }
 
-    private static ListenerSecurityProtocols protocols(Map<String, String> kafka) {
-        Map<String, String> unquoted = new TreeMap<>(kafka);
-        unquoted.replaceAll((name, value) -> LenientPropertyValueParser.plain(value));
-        return new ListenerSecurityProtocols(unquoted);
-    }
-
     /**
      * An address in Lograft's form overrides listeners that ask for TLS or SASL. That must not leave the broker open. A
      * secure broker starts, as it did in version 0.3.0, unless an authorizer shows that the variables are meant to secure it.
@@ -136,7 +133,7 @@ record KafkaEnvironmentVariables(
      */
     private static String overruleSecureListeners(Map<String, String> kafka, Map<String, String> own)
             throws ConfigException {
-        String line = protocols(kafka).line();
+        String line = new ListenerSecurityProtocols(kafka).line();
         String addresses = ownAddresses(own).stream()
                 .map(key -> key + " (" + ConfigLoader.variableOf(key) + ")")
                 .collect(Collectors.joining(", "));
@@ -231,18 +228,11 @@ record KafkaEnvironmentVariables(
     }
 
     /** The log directories by Lograft's own sources. */
-    private static List<String> directories(
-            Map<String, String> environment, Map<String, String> own, LocalMachineProbe machine) {
-        String written = own.getOrDefault(
-                StorageSettingTable.LOG_DIRS.key(),
-                StorageSettingTable.LOG_DIRS.defaultText().orElseThrow());
-        try {
-            return List.of(new LenientPropertyValueParser(environment, machine::exists)
-                    .paths(written)
-                    .split(" *, *"));
-        } catch (IllegalArgumentException ambiguous) {
-            return List.of(); // The loader reports a bad value.
-        }
+    private static List<String> directories(Map<String, String> own) {
+        return List.of(own.getOrDefault(
+                        StorageSettingTable.LOG_DIRS.key(),
+                        StorageSettingTable.LOG_DIRS.defaultText().orElseThrow())
+                .split(" *, *"));
     }
 
     /** A time in milliseconds would override the broker's own time in hours. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.text.JaasEntry;
-import io.lograft.broker.text.LenientPropertyValueParser;
+import io.lograft.broker.text.SettingValueChecks;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
@@ -112,7 +112,10 @@ public record KafkaServerProperties(
     static KafkaServerProperties translate(Map<String, String> written, String origin, LocalMachineProbe machine)
             throws ConfigException {
         List<String> notes = new ArrayList<>();
-        Map<String, String> kafka = normalize(written, origin, notes);
+        checkValues(written, origin);
+        Map<String, String> kafka = new TreeMap<>(written);
+        // Kafka keeps records for ever at any negative retention.
+        kafka.replaceAll((name, value) -> name.startsWith("log.retention.") && value.matches("-[0-9]+") ? "-1" : value);
         KafkaSecurityConfigTranslator.Outcome security = KafkaSecurityConfigTranslator.translate(kafka);
         kafka.keySet().removeIf(name -> security.read().contains(name) && !BrokerConfigKeys.ALL.containsKey(name));
         checkRequiredValues(kafka, origin);
@@ -139,7 +142,7 @@ public record KafkaServerProperties(
                         (given, derived) -> KafkaSecurityConfigTranslator.SAME_NAMES.contains(key) ? derived : given));
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
-                .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
+                .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs)));
         BrokerId self = BrokerConfigValues.read(
                 BrokerConfigKeys.BROKER_ID,
                 new SettingValue(
@@ -161,38 +164,28 @@ public record KafkaServerProperties(
     }
 
     /**
-     * Strips quotes and comments from values. Paths keep them, because the loader checks the disk to interpret them.
+     * Refuses quotes and comments, which Kafka takes as part of a value. Passwords and the settings of plugins may have
+     * them, and are not used.
      */
-    private static Map<String, String> normalize(Map<String, String> written, String origin, List<String> notes) {
-        Map<String, String> meant = new TreeMap<>();
-        written.forEach((name, text) -> {
-            String key = KafkaSettingMappings.find(name, text)
-                    .map(KafkaSettingMappings.Row::key)
-                    .orElse(name);
-            String plain = ConfigLoader.isPath(key) || JaasEntry.isSetting(name)
-                    ? text
-                    : LenientPropertyValueParser.plain(text);
-            // The value of any other key may be a password.
-            if (!plain.equals(text)
-                    && (BrokerConfigKeys.ALL.containsKey(key) || KafkaListenerTranslator.SETTINGS.contains(name))) {
-                notes.add(name + " from " + origin + " is read as " + plain);
-            }
-            // Kafka keeps records for ever at any negative retention.
-            boolean isUnlimited = name.startsWith("log.retention.") && plain.matches("-[0-9]+");
-            if (!plain.isEmpty() || name.equals(RetentionSettingTable.CLEANUP_POLICY.key())) {
-                meant.put(name, isUnlimited ? "-1" : plain);
+    static void checkValues(Map<String, String> kafka, String origin) throws ConfigException {
+        List<ConfigException.Fault> faults = new ArrayList<>();
+        kafka.forEach((name, value) -> {
+            boolean isKnown = BrokerConfigKeys.ALL.containsKey(name)
+                    || KafkaListenerTranslator.SETTINGS.contains(name)
+                    || KafkaSettingMappings.find(name, value).isPresent();
+            if (isKnown && !JaasEntry.isSetting(name) && !name.matches(".*(password|secret|\\.key)")) {
+                SettingValueChecks.faultOf(value)
+                        .ifPresent(fault -> faults.add(new ConfigException.Fault(
+                                name, name + " from " + origin + " cannot be used: " + fault, fault)));
             }
         });
-        return meant;
+        if (!faults.isEmpty()) {
+            throw new ConfigException(faults);
+        }
     }
 
-    private static String firstDirectory(String directories, LocalMachineProbe machine) {
-        String literal = directories.split(",", -1)[0].strip();
-        return machine.exists(literal)
-                ? literal
-                : LenientPropertyValueParser.plain(directories)
-                        .split(",", -1)[0]
-                        .strip();
+    private static String firstDirectory(String directories) {
+        return directories.split(",", -1)[0].strip();
     }
 
     private static void checkRequiredValues(Map<String, String> kafka, String origin) throws ConfigException {
@@ -209,10 +202,8 @@ public record KafkaServerProperties(
 
     private static KafkaListenerTranslator.DiskState diskState(
             Map<String, String> settings, LocalMachineProbe machine) {
-        String logs = settings.getOrDefault(
-                        DIRECTORIES, StorageSettingTable.LOG_DIRS.defaultText().orElseThrow())
-                .split(",", -1)[0]
-                .strip();
+        String logs = firstDirectory(settings.getOrDefault(
+                DIRECTORIES, StorageSettingTable.LOG_DIRS.defaultText().orElseThrow()));
         String metadata = settings.getOrDefault(
                 METADATA, QuorumSettingTable.METADATA_DIR.defaultText().orElseThrow());
         String voters = metadata.equals(logs) ? metadata + "/metadata" : metadata;

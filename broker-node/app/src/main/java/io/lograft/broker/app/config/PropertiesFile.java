@@ -1,8 +1,8 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.model.SettingsText;
+import io.lograft.model.PropertiesText;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings read from a Java properties file, in whichever text encoding an editor has saved it.
+ * The settings read from a Java properties file.
  *
  * @param settings values by key; the last one wins if a key is repeated
  * @param repeated the keys that appear more than once with different values
@@ -35,7 +35,7 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
             if (Files.size(file) > BYTES_MAX) {
                 throw new ConfigException(name + " has more than " + BYTES_MAX + " bytes");
             }
-            return parse(text(name, Files.readAllBytes(file)));
+            return parse(Utf8Text.decode(Files.readAllBytes(file)));
         } catch (NoSuchFileException e) {
             throw new ConfigException(name + " does not exist");
         } catch (AccessDeniedException e) {
@@ -45,16 +45,8 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
         }
     }
 
-    private static String text(String name, byte[] bytes) throws ConfigException {
-        try {
-            return SettingsText.strict(bytes);
-        } catch (IllegalArgumentException notText) {
-            throw new ConfigException(name + " " + notText.getMessage());
-        }
-    }
-
-    /** Throws IllegalArgumentException where a backslash and a u are followed by no character code. */
-    private static PropertiesFile parse(String text) throws IOException {
+    /** Throws IllegalArgumentException for a malformed line. */
+    private static PropertiesFile parse(String text) {
         Map<String, String> settings = new TreeMap<>();
         Set<String> repeated = new TreeSet<>();
         Properties reader = new Properties() {
@@ -69,7 +61,7 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
                 return former;
             }
         };
-        reader.load(new StringReader(text));
+        PropertiesText.load(text, reader);
         return new PropertiesFile(settings, repeated, text.isBlank());
     }
 }

@@ -54,7 +54,7 @@ final class SaslConfigParser {
 
     /** Removes the {@code FILE:} that Kerberos tools such as klist put before the path of a keytab. */
     static String withoutKeytabType(String name) {
-        return name.replaceFirst("(?i)^([\"']?)FILE:", "$1");
+        return name.replaceFirst("(?i)^FILE:", "");
     }
 
     private static List<String> namesOf(KafkaListenerConfig kafka, int number) {

@@ -529,36 +529,35 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void reinterpretedValuesAreReportedInNotes() throws Exception {
+    void doubtfulValuesAreReportedInNotes() throws Exception {
         Path file = file("""
-            num.partitions=4 # one a core
             log.retention.ms=604800
             broker.id=1
             broker.id=7
-            log.dirs="/no/such/log"
-            metadata.dir=~/meta
             """);
-        LoadedBrokerConfig reading = ConfigLoader.read(Optional.of(file), Map.of("HOME", "/home/ops"), List.of());
+        LoadedBrokerConfig reading = read(file);
         assertThat(reading.config().brokerId()).isEqualTo(new BrokerId(7));
-        assertThat(reading.config().storage().directories()).containsExactly(Path.of("/no/such/log"));
-        assertThat(reading.config().metadata().directory()).isEqualTo(Path.of("/home/ops/meta"));
-        assertThat(reading.changes())
-                .containsOnlyKeys("broker.id", "num.partitions", "log.retention.ms", "log.dirs", "metadata.dir");
+        assertThat(reading.changes()).containsOnlyKeys("broker.id", "log.retention.ms");
         assertThat(reading.notes())
                 .containsExactly(
                         "broker.id appears in " + file + " more than once; the last one counts, 7",
-                        "metadata.dir from " + file + " is read as /home/ops/meta",
-                        "num.partitions from " + file + " is read as 4",
-                        "log.dirs from " + file + " is read as /no/such/log",
                         "log.retention.ms=604800 is a number of milliseconds; if seconds were meant, write 604800s");
     }
 
-    @Test
-    void aDirectoryThatHasQuotesOrACommentInItsNameStaysInUse() throws Exception {
-        Path odd = Files.createDirectory(directory.resolve("log   # the big disk"));
-        LoadedBrokerConfig reading = read(file("log.dirs=" + odd + "\n"));
-        assertThat(reading.config().storage().directories()).containsExactly(odd);
-        assertThat(reading.notes()).hasSize(1).first().asString().contains("is taken literally");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "log.dirs=\"/no/such/log\"",
+                "log.dirs=/a,$HOME/b",
+                "metadata.dir=~/meta",
+                "metadata.dir=/meta # the fast disk",
+                "sasl.kerberos.keytab=FILE:~/keytab",
+                "super.users='User:ann'"
+            })
+    void theSyntaxOfAShellIsRefused(String line) throws Exception {
+        Path file = file(line);
+        assertThatThrownBy(() -> ConfigLoader.read(Optional.of(file), Map.of("HOME", "/home/ops"), List.of()))
+                .hasMessageStartingWith(line + " from " + file + " is not allowed (");
     }
 
     @Test

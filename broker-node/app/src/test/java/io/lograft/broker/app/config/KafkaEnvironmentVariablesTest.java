@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +36,15 @@ final class KafkaEnvironmentVariablesTest {
         assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
         assertThat(config.storage().directories()).containsExactly(Path.of("/no/kafka"));
         assertThat(config.topics().inFile().partitionCount()).isEqualTo(6);
+    }
+
+    @Test
+    void aSecureListenerInQuotesDoesNotLeaveTheBrokerOpen() {
+        assertThatThrownBy(() -> read(Map.of(
+                        "LOGRAFT_ADVERTISED_ADDRESS", "a:7400",
+                        "KAFKA_LISTENERS", "OUTSIDE://:9092",
+                        "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "\"OUTSIDE:SASL_SSL\"")))
+                .hasMessageContaining("in quotes");
     }
 
     @Test
@@ -87,9 +95,8 @@ final class KafkaEnvironmentVariablesTest {
     @Test
     void aBrokerWithOlderDataReadsKafkaVariablesOnlyIfEnabled(@TempDir Path data) throws Exception {
         Files.createFile(data.resolve("meta.properties"));
-        Map<String, String> environment = new HashMap<>(COMPOSE);
-        environment.put("DATA", data.toString());
-        String directories = "log.dirs=/no/disk,$DATA";
+        Map<String, String> environment = COMPOSE;
+        String directories = "log.dirs=/no/disk," + data;
         assertThat(read(environment, directories).changes()).containsOnlyKeys("log.dirs");
         assertThat(read(environment, directories, "kafka.variables.enable=true").changes())
                 .containsKeys("listeners", "log.retention.hours");

@@ -266,7 +266,7 @@ class KafkaServerPropertiesTest {
                 "listeners=PLAINTEXT://:1,plaintext://:2 | two listeners have the name PLAINTEXT",
                 "log.dirs=C:/kafka/logs | looks like a path of Windows",
                 "log.dirs=D:\\kafka\\tmp | looks like a path of Windows",
-                "log.dirs=${env:DATA} | only variables of the environment are filled in",
+                "log.dirs=${env:DATA} | write the whole path",
                 "'# nothing' | FILE has no settings",
             })
     void aWrongValueStopsTheStart(String line, String message) {
@@ -277,20 +277,19 @@ class KafkaServerPropertiesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2 # second", "\"2\"", "'2'"})
-    void quotesAndCommentsDropNoAddress(String id) throws Exception {
-        BrokerConfig config = config(
-                "node.id=" + id,
+    @ValueSource(
+            strings = {
+                "node.id=2 # second",
                 "listeners=\"PLAINTEXT://:9292,controller://:9293\"",
                 "controller.listener.names=CONTROLLER # the quorum",
                 "controller.quorum.voters=1@a:9193,2@b:9293 # two",
-                "log.dirs=\"/no/a,/no/b\"");
-        assertThat(config.metadata().voters()).hasSize(2);
-        assertThat(config.quorum().self()).hasToString("2@b:9293/7400");
-        assertThat(config.network().kafka().listeners())
-                .singleElement()
-                .matches(listener -> listener.address().port() == 9292);
-        assertThat(config.metadata().directory()).isEqualTo(Path.of("/no/a"));
+                "listener.name.outside.ssl.client.auth='required'",
+                "log.dirs=\"/no/a,/no/b\""
+            })
+    void quotesAndCommentsAreRefused(String line) {
+        assertThatThrownBy(() -> config(line))
+                .hasMessageStartingWith(line.substring(0, line.indexOf('=')) + " from ")
+                .hasMessageContaining(line.contains("#") ? "a line of its own" : "in quotes");
     }
 
     @Test

@@ -44,15 +44,13 @@ final class SaslVariablesTest {
         assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
     }
 
-    /** A file for {@code docker run --env-file} keeps its quotes. */
-    @ParameterizedTest
-    @ValueSource(strings = {"OUT:SASL_SSL", "\"OUT:SASL_SSL\""})
-    void theSuperUsersAreKafkasUnlessLograftHasItsOwn(String protocols) throws Exception {
+    @Test
+    void theSuperUsersAreKafkasUnlessLograftHasItsOwn() throws Exception {
         String variables = OVER_TLS + """
-                KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=%s
+                KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=OUT:SASL_SSL
                 KAFKA_SASL_ENABLED_MECHANISMS=PLAIN
                 KAFKA_SUPER_USERS=User:ops;User:admin
-                """.formatted(protocols);
+                """;
 
         assertThat(security(variables).superUsers()).containsExactlyInAnyOrder("ops", "admin");
         assertThat(security(variables + "LOGRAFT_SUPER_USERS=User:root").superUsers())

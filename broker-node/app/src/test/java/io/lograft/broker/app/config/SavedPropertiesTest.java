@@ -22,12 +22,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SavedPropertiesTest {
     private static final String TEXT = "# für alle\nbroker.id=7\nadvertised.address=größe:7400\n";
     private static final String MARKED = "\ufeff" + TEXT;
+    private static final Charset UTF_8 = StandardCharsets.UTF_8;
     private static final Charset LATIN_1 = StandardCharsets.ISO_8859_1;
 
     /**
      * A file.
      *
-     * @param refusal ends the message; empty where broker 7 at "größe" is meant
+     * @param refusal is part of the message; empty where broker 7 at "größe" is meant
      */
     record Saved(String how, String text, Charset charset, String refusal) {
         Saved(String how, String text) {
@@ -45,24 +46,22 @@ class SavedPropertiesTest {
                 new Saved("plain", TEXT),
                 new Saved("byte order mark", MARKED),
                 new Saved("byte order mark before a key", MARKED.replaceFirst("#.*\n", "")),
-                new Saved("two files in one", "\ufeff# first\n" + MARKED),
-                new Saved("UTF-16 little-endian", MARKED, StandardCharsets.UTF_16LE, ""),
-                new Saved("UTF-16 big-endian", MARKED, StandardCharsets.UTF_16BE, ""),
-                new Saved("UTF-16 without its mark", TEXT, StandardCharsets.UTF_16LE, ""),
+                new Saved("two files in one", "\ufeff# first\n" + MARKED, UTF_8, "line 2 has an invisible character"),
+                new Saved("UTF-16", MARKED, StandardCharsets.UTF_16LE, "line 1 is not UTF-8 text"),
                 new Saved("CR LF", TEXT.replace("\n", "\r\n")),
                 new Saved("CR alone", TEXT.replace("\n", "\r")),
                 new Saved("no last line end", TEXT.strip()),
                 new Saved("spaces at the ends", "  " + TEXT.replace("\n", " \t\n  ")),
                 new Saved("spaces round the sign", TEXT.replace("=", " = ")),
                 new Saved("colons for signs", TEXT.replace("=", ": ")),
-                new Saved("quotes", TEXT.replaceAll("=(.*)", "=\"$1\"")),
-                new Saved("typographic quotes", TEXT.replaceAll("=(.*)", "=“$1”")),
-                new Saved("comments behind values", TEXT.replaceAll("=(.*)", "=$1  # mine")),
+                new Saved("quotes", TEXT.replaceAll("=(.*)", "=\"$1\""), UTF_8, "in quotes; remove them"),
+                new Saved("typographic quotes", TEXT.replaceAll("=(.*)", "=“$1”"), UTF_8, "in quotes; remove them"),
                 new Saved(
-                        "fixed spaces of a web page",
-                        TEXT.replaceAll("(?m)^(\\w.*)=(.*)", "\u00a0$1\u00a0=\u00a0$2\u00a0")),
-                new Saved("Latin-1", TEXT, LATIN_1, " is not UTF-8 text in line 3; save it as UTF-8"),
-                new Saved("GBK", TEXT.replace("größe", "客户"), Charset.forName("GBK"), " in line 3; save it as UTF-8"));
+                        "comments behind values", TEXT.replaceAll("=(.*)", "=$1  # mine"), UTF_8, "a line of its own"),
+                new Saved("no-break space in a comment", TEXT.replace("für ", "für\u00a0")),
+                new Saved(
+                        "no-break space", TEXT.replace("7\n", "7\u00a0\n"), UTF_8, "line 2 has an invisible character"),
+                new Saved("Latin-1", TEXT, LATIN_1, "line 1 is not UTF-8 text; save the file as UTF-8"));
     }
 
     @TempDir
@@ -77,16 +76,8 @@ class SavedPropertiesTest {
             assertThat(config.brokerId()).isEqualTo(new BrokerId(7));
             assertThat(config.network().advertised()).hasToString("größe:7400");
         } else {
-            assertThatThrownBy(() -> read(file))
-                    .hasMessageStartingWith("configuration file " + file)
-                    .hasMessageEndingWith(saved.refusal);
+            assertThatThrownBy(() -> read(file)).hasMessageContaining(saved.refusal);
         }
-    }
-
-    @Test
-    void commentsMayBeInACodePage() throws Exception {
-        assertThat(read(write("# Zürich\nbroker.id=7\n", LATIN_1)).config().brokerId())
-                .isEqualTo(new BrokerId(7));
     }
 
     @Test

@@ -1,24 +1,18 @@
 package io.lograft.broker.kafka.source;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.text.SettingValueChecks;
 import io.lograft.metadata.command.Mirror;
-import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.SettingsText;
-import java.util.Comparator;
+import io.lograft.model.PropertiesText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.SaslConfigs;
 
 /**
- * Parses the client config file of a mirror's source into the settings of Kafka's Java client. Accepts the formats of
- * Java, librdkafka, kcat and MirrorMaker. Pure.
+ * Parses the {@code client.properties} of a mirror's source, which has the settings of Kafka's Java client. Pure.
  */
 public final class KafkaClientConfigParser {
     static final String SERVERS = "bootstrap.servers";
@@ -27,29 +21,20 @@ public final class KafkaClientConfigParser {
     static final String JAAS = "sasl.jaas.config";
     static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
 
-    /** librdkafka has the same key as a broker. */
-    private static final String KEYTAB = SecuritySettingTable.KERBEROS_KEYTAB.key();
-
-    private static final String CONSUMER = "consumer.";
     private static final String HANDLER = "sasl.login.callback.handler.class";
     private static final String SECURITY = "org.apache.kafka.common.security.";
     private static final String OAUTH_HANDLER = SECURITY + "oauthbearer.OAuthBearerLoginCallbackHandler";
     private static final String OAUTH_HANDLER_OF_KAFKA_3 =
             SECURITY + "oauthbearer.secured.OAuthBearerLoginCallbackHandler";
 
-    /** The keys of librdkafka that Java has under another name. */
-    private static final Map<String, String> SYNONYMS = Map.of(
-            "metadata.broker.list", SERVERS,
-            "sasl.mechanisms", MECHANISM,
-            "ssl.ca.pem", "ssl.truststore.certificates",
-            "ssl.certificate.pem", "ssl.keystore.certificate.chain",
-            "ssl.key.pem", "ssl.keystore.key");
-
-    /** Only librdkafka has these keys, and a backslash is an ordinary character in its files. */
-    private static final Pattern LITERAL_LINE =
-            Pattern.compile("(?m)^[ \\t]*sasl\\.(username|password|oauthbearer\\.client\\.(id|secret))[ \\t]*=.*");
-
-    private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
+    /** Java's client would ignore these keys of librdkafka, and connect in another way than their author meant. */
+    private static final Map<String, String> JAVA_KEYS_BY_LIBRDKAFKAS = Map.of(
+            "metadata\\.broker\\.list", SERVERS,
+            "sasl\\.mechanisms", MECHANISM,
+            "sasl\\.(username|password|kerberos\\.(keytab|principal)|oauthbearer\\.(client\\.(id|secret)|extensions))",
+                    JAAS,
+            "ssl\\.ca\\.(location|pem)", "ssl.truststore.location",
+            "ssl\\.(certificate|key)\\.(location|pem)", "ssl.keystore.location");
 
     private KafkaClientConfigParser() {}
 
@@ -57,149 +42,73 @@ public final class KafkaClientConfigParser {
      * Leaves the keys that name other files as they are. Throws {@link RequestFailedException}, which quotes no value.
      */
     public static Map<String, String> parse(Mirror.Source source, String text) {
-        Map<String, String> settings = ofCluster(source, unquoted(properties(source, text)));
-        SYNONYMS.forEach((theirs, ours) ->
-                Optional.ofNullable(settings.remove(theirs)).ifPresent(value -> settings.putIfAbsent(ours, value)));
+        Map<String, String> settings;
+        try {
+            settings = PropertiesText.parse(text);
+        } catch (IllegalArgumentException malformed) {
+            throw refusal(source, malformed.getMessage());
+        }
+        settings.replaceAll((key, value) -> value.strip());
+        settings.forEach((key, value) -> faultOfKey(key, settings)
+                .or(() -> faultOfValue(key, value))
+                .ifPresent(fault -> {
+                    throw refusal(source, fault);
+                }));
         for (String key : List.of(PROTOCOL, MECHANISM)) {
             settings.computeIfPresent(
                     key, (same, value) -> value.contains("${") ? value : value.toUpperCase(Locale.ROOT));
         }
-        settings.replace("ssl.endpoint.identification.algorithm", "none", "");
-        if (settings.containsKey("ssl.truststore.certificates")) {
-            settings.putIfAbsent("ssl.truststore.type", "PEM");
-        }
-        if (settings.containsKey("ssl.keystore.key")) {
-            settings.putIfAbsent("ssl.keystore.type", "PEM");
-        }
         if (settings.getOrDefault(PROTOCOL, "").startsWith("SASL")) {
-            addLogin(source, settings);
+            completeLogin(source, settings);
         }
         return settings;
     }
 
-    private static Map<String, String> properties(Mirror.Source source, String text) {
-        try {
-            return SettingsText.properties(LITERAL_LINE
-                    .matcher(text)
-                    .replaceAll(line -> Matcher.quoteReplacement(line.group().replace("\\", "\\\\"))));
-        } catch (IllegalArgumentException malformed) {
-            throw refusal(source, "it has \\u without a character code. Write each backslash twice, or use / in paths");
+    private static Optional<String> faultOfKey(String key, Map<String, String> settings) {
+        for (Map.Entry<String, String> keys : JAVA_KEYS_BY_LIBRDKAFKAS.entrySet()) {
+            if (key.matches(keys.getKey())) {
+                return Optional.of(key + " is a key of librdkafka. Write the file for Kafka's Java client, with "
+                        + keys.getValue());
+            }
         }
+        return Stream.of(SERVERS, PROTOCOL, JAAS)
+                .filter(plain -> key.endsWith("." + plain) && !settings.containsKey(plain))
+                .findFirst()
+                .map(plain -> "it has " + key + ", but no " + plain + ". Write the source's keys without a prefix");
     }
 
-    /** A password may have quotes of its own, so it loses them only in a file that also quotes its protocol. */
-    private static Map<String, String> unquoted(Map<String, String> written) {
-        boolean quotesAll = written.keySet().stream()
-                .anyMatch(key -> key.endsWith(PROTOCOL)
-                        && QUOTED.matcher(written.get(key).strip()).matches());
-        Map<String, String> settings = new TreeMap<>();
-        written.forEach((key, value) -> {
-            Matcher quoted = QUOTED.matcher(value.strip());
-            boolean isSecret = key.endsWith("password") || key.endsWith("secret");
-            settings.put(key, quoted.matches() && (quotesAll || !isSecret) ? quoted.group(2) : value.strip());
-        });
-        return settings;
-    }
-
-    /** MirrorMaker's file has the keys of each cluster behind a prefix. Keys without one apply to all clusters. */
-    private static Map<String, String> ofCluster(Mirror.Source source, Map<String, String> all) {
-        String cluster = clusterPrefix(source, all);
-        Map<String, String> settings = new TreeMap<>();
-        for (String prefix : List.of(CONSUMER, "", cluster + CONSUMER, cluster)) {
-            all.forEach((key, value) -> {
-                if (key.startsWith(prefix)) {
-                    settings.put(key.substring(prefix.length()), value);
-                }
-            });
+    /** Quotes and # may belong to a password, and Java's client takes them so. */
+    private static Optional<String> faultOfValue(String key, String value) {
+        if (!key.matches("(bootstrap|security|ssl|sasl|client)\\.[\\w.]+") || key.matches(".*(password|secret)")) {
+            return Optional.empty();
         }
-        return settings;
+        return (key.equals(JAAS) ? SettingValueChecks.faultOfQuotes(value) : SettingValueChecks.faultOf(value))
+                .map(fault -> key + ": " + fault);
     }
 
-    /** The source's address chooses the cluster, so that no cluster gets the password of another. */
-    private static String clusterPrefix(Mirror.Source source, Map<String, String> all) {
-        List<String> keys = all.keySet().stream()
-                .filter(key -> key.equals(SERVERS) || key.endsWith("." + SERVERS))
-                .filter(key -> !all.get(key).isEmpty())
-                .toList();
-        if (keys.isEmpty()) {
-            return Stream.of("source.cluster.", "source.")
-                    .filter(prefix -> all.containsKey(prefix + PROTOCOL))
-                    .findFirst()
-                    .orElse("");
-        }
-        return keys.stream()
-                .filter(key -> MirrorSourceClientConfig.lists(all.get(key), source))
-                .min(Comparator.comparingInt(String::length))
-                .map(key ->
-                        key.substring(0, key.length() - SERVERS.length()).replaceFirst("(^|(?<=\\.))consumer\\.$", ""))
-                .orElseThrow(() -> MirrorSourceClientConfig.notListed(source, String.join(" or ", keys)));
-    }
-
-    private static void addLogin(Mirror.Source source, Map<String, String> settings) {
+    private static void completeLogin(Mirror.Source source, Map<String, String> settings) {
         String mechanism = settings.getOrDefault(MECHANISM, "");
         String jaas = settings.getOrDefault(JAAS, "");
         if (jaas.matches("(?s)[^\"]*=[\u201c\u201d\u201e][^\"]*")) {
             throw refusal(source, JAAS + " has typographic quotes. Replace them with \"");
         }
-        if (mechanism.isEmpty()
-                && (settings.containsKey("sasl.username")
-                        || jaas.matches("(?s)\\S*(Plain|Scram|OAuthBearer)LoginModule.*"))) {
+        boolean isKnownModule = jaas.matches("(?s)\\S*(Plain|Scram|OAuthBearer)LoginModule.*");
+        if (isKnownModule && !mechanism.matches("PLAIN|SCRAM-SHA-(256|512)|OAUTHBEARER|.*\\$\\{.*")) {
             throw refusal(source, "it needs " + MECHANISM + ": PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
         }
         if (mechanism.equals("OAUTHBEARER")) {
-            addOauth(settings);
-        } else if (jaas.isEmpty() && mechanism.matches("|GSSAPI") && settings.containsKey(KEYTAB)) {
-            addKerberos(source, settings);
-        } else if (jaas.isEmpty() && mechanism.matches("PLAIN|SCRAM-.*") && settings.containsKey("sasl.username")) {
-            if (!settings.containsKey("sasl.password")) {
-                throw refusal(source, "it has sasl.username, but no sasl.password");
-            }
-            settings.put(
-                    JAAS,
-                    SECURITY + (mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram") + "LoginModule required"
-                            + option("username", settings.get("sasl.username"))
-                            + option("password", settings.get("sasl.password")) + ";");
+            completeOauth(settings);
         }
     }
 
-    /** librdkafka runs kinit with these keys. Java's client gets and renews its ticket by itself. */
-    private static void addKerberos(Mirror.Source source, Map<String, String> settings) {
-        if (!settings.containsKey("sasl.kerberos.principal")) {
-            throw refusal(source, "it has sasl.kerberos.keytab, but no sasl.kerberos.principal");
-        }
-        settings.remove("sasl.kerberos.kinit.cmd");
-        settings.putIfAbsent(SaslConfigs.SASL_KERBEROS_SERVICE_NAME, "kafka");
-        settings.put(
-                JAAS,
-                "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true doNotPrompt=true"
-                        + option("keyTab", settings.get(KEYTAB))
-                        + option("principal", settings.get("sasl.kerberos.principal")) + ";");
-    }
-
-    private static void addOauth(Map<String, String> settings) {
+    private static void completeOauth(Map<String, String> settings) {
         // Kafka's default validator also serves brokers, and cannot be created without the library jose4j.
         settings.putIfAbsent("sasl.oauthbearer.jwt.validator.class", SECURITY + "oauthbearer.ClientJwtValidator");
-        if (!settings.containsKey(TOKEN_URL)) {
-            return;
+        if (settings.containsKey(TOKEN_URL)) {
+            settings.remove(HANDLER, OAUTH_HANDLER_OF_KAFKA_3);
+            settings.putIfAbsent(HANDLER, OAUTH_HANDLER);
+            settings.putIfAbsent(JAAS, SECURITY + "oauthbearer.OAuthBearerLoginModule required;");
         }
-        settings.remove(HANDLER, OAUTH_HANDLER_OF_KAFKA_3);
-        settings.putIfAbsent(HANDLER, OAUTH_HANDLER);
-        StringBuilder jaas = new StringBuilder(SECURITY + "oauthbearer.OAuthBearerLoginModule required")
-                .append(option("clientId", settings.get("sasl.oauthbearer.client.id")))
-                .append(option("clientSecret", settings.get("sasl.oauthbearer.client.secret")));
-        for (String extension :
-                settings.getOrDefault("sasl.oauthbearer.extensions", "").split(",", -1)) {
-            String[] pair = extension.strip().split("=", 2);
-            jaas.append(pair.length == 2 ? option("extension_" + pair[0], pair[1]) : "");
-        }
-        settings.putIfAbsent(JAAS, jaas + ";");
-    }
-
-    /** Formats a JAAS option, or returns an empty string if the value is null. */
-    private static String option(String name, String value) {
-        return value == null
-                ? ""
-                : " " + name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
     /** Returns the exception for an unusable file. The reason must contain no secret. */

@@ -51,20 +51,12 @@ final class MirrorSourceClientConfig {
         boolean usesSasl = settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
                 .toUpperCase(Locale.ROOT)
                 .contains("SASL");
-        if ((usesSasl || !allowed.isBlank()) && !lists(allowed, source)) {
-            throw notListed(source, KafkaClientConfigParser.SERVERS);
+        if ((usesSasl || !allowed.isBlank()) && !addresses(allowed).containsAll(addresses(source.address()))) {
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_CONFIG,
+                    source.configFile() + " is used only for the addresses in its " + KafkaClientConfigParser.SERVERS
+                            + ", so that its credentials go nowhere else. Add " + source.address() + " there");
         }
-    }
-
-    static boolean lists(String servers, Mirror.Source source) {
-        return addresses(servers).containsAll(addresses(source.address()));
-    }
-
-    static RequestFailedException notListed(Mirror.Source source, String key) {
-        return new RequestFailedException(
-                ErrorCode.INVALID_CONFIG,
-                source.configFile() + " is used only for the addresses in its " + key + ", so that its"
-                        + " credentials go nowhere else. Add " + source.address() + " there");
     }
 
     private static List<String> addresses(String list) {
@@ -151,10 +143,9 @@ final class MirrorSourceClientConfig {
             reason = "Lograft does not include the library for MSK's IAM login. Sign in with SCRAM or a client"
                     + " certificate instead (" + reason + ")";
         } else if (reason.contains("JAAS configuration") && !settings.containsKey(KafkaClientConfigParser.JAAS)) {
-            reason = settings.containsKey("sasl.username")
-                    ? "sasl.username needs the " + KafkaClientConfigParser.MECHANISM
-                            + " PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512"
-                    : "SASL needs " + KafkaClientConfigParser.JAAS + ", or sasl.username and sasl.password";
+            reason = "SASL needs " + KafkaClientConfigParser.JAAS;
+        } else if (reason.contains("Failed to load SSL keystore")) {
+            reason += ". A PEM file needs ssl.truststore.type=PEM or ssl.keystore.type=PEM";
         } else if (reason.contains("Connection refused") && settings.containsKey(KafkaClientConfigParser.TOKEN_URL)) {
             reason = "nothing answers at its " + KafkaClientConfigParser.TOKEN_URL + " (" + reason + ")";
         }
@@ -164,8 +155,8 @@ final class MirrorSourceClientConfig {
     String whyRefused(Throwable refusal) {
         String reason = describe(refusal);
         return reason.contains("PKIX path building")
-                ? "its certificate is not trusted. Name its CA with ssl.truststore.location or ssl.ca.location in "
-                        + source.configFile() + ". Certificates are always verified"
+                ? "its certificate is not trusted. Name its CA with ssl.truststore.location in " + source.configFile()
+                        + ". Certificates are always verified"
                 : reason;
     }
 

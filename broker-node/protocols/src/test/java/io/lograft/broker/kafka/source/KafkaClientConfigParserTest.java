@@ -45,38 +45,28 @@ final class KafkaClientConfigParserTest {
                 .getOptions());
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                SASL
-                        + "sasl.mechanism=plain ~sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\~ username=\"ann\" password=\"secret\";",
-                SASL
-                        + "sasl.mechanism=PLAIN~sasl.jaas.config='org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ann\" password=\"secret\";'",
-                "metadata.broker.list=127.0.0.1:1~security.protocol=sasl_plaintext~sasl.mechanisms=SCRAM-SHA-512~sasl.username=ann~sasl.password=secret",
-                "bootstrap.servers=\"127.0.0.1:1\"~security.protocol=\"SASL_PLAINTEXT\"~sasl.mechanism=\"PLAIN\"~sasl.username=\"ann\"~sasl.password=\"secret\"",
-                "consumer.bootstrap.servers=127.0.0.1:1~consumer.security.protocol=SASL_PLAINTEXT~consumer.sasl.mechanism=PLAIN~consumer.sasl.username=ann~consumer.sasl.password=secret",
-                "clusters=source,target~source.bootstrap.servers=127.0.0.1:1~target.bootstrap.servers=127.0.0.1:2~security.protocol=SASL_PLAINTEXT~sasl.mechanism=PLAIN"
-                        + "~source.sasl.username=ann~source.consumer.sasl.password=secret~target.sasl.username=bob~target.sasl.password=other",
-                "source.cluster.bootstrap.servers=127.0.0.1:1~source.cluster.security.protocol=SASL_PLAINTEXT~source.cluster.sasl.mechanism=PLAIN~source.cluster.sasl.username=ann~source.cluster.sasl.password=secret"
-            })
-    void theFilesOfAllClientsGiveTheSameLogin(String lines) {
-        assertThat(parse(lines)).containsEntry(KafkaClientConfigParser.PROTOCOL, "SASL_PLAINTEXT");
-        assertThat(login(lines)).isEqualTo(Map.of("username", "ann", "password", "secret"));
+    @Test
+    void theFileOfAJavaClientGivesItsLogin() {
+        String lines = SASL + "sasl.mechanism=plain \r~sasl.jaas.config=org.apache.kafka.common.security.plain."
+                + "PlainLoginModule required \\~ username=\"ann\" password=\"a # b\";";
+
+        assertThat(login(lines)).isEqualTo(Map.of("username", "ann", "password", "a # b"));
         open(lines).close();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a\\users\\", "\"quoted\"", "a; b=\"c", "$1/+=", "gr\u00fc\u00df"})
-    void aPasswordOfLibrdkafkaIsTakenAsItIsWritten(String password) {
-        assertThat(login(SASL + "sasl.password=" + password + "\r~sasl.mechanism=PLAIN~sasl.username=ann"))
-                .containsEntry("password", password);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            sasl.username=a~sasl.password=hunter2 | it needs sasl.mechanism
-            sasl.mechanism=PLAIN~sasl.username=hunter2 | no sasl.password
-            sasl.mechanism=PLAIN~sasl.pasword=hunter2 | SASL needs sasl.jaas.config, or sasl.username
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            sasl.username=a~sasl.password=hunter2 | sasl.password is a key of librdkafka. Write the file for Kafka's Java client, with sasl.jaas.config
+            sasl.kerberos.keytab=hunter2 | is a key of librdkafka
+            ssl.ca.location=hunter2 | with ssl.truststore.location
+            ssl.key.location=hunter2 | with ssl.keystore.location
+            source.sasl.jaas.config=hunter2 | Write the source's keys without a prefix
+            sasl.mechanism="PLAIN" | sasl.mechanism: it is in quotes
+            sasl.mechanism=PLAIN # hunter2 | sasl.mechanism: it has a comment
+            sasl.mechanism=PLAIN~sasl.jaas.config='M required password="hunter2";' | sasl.jaas.config: it is in quotes
+            sasl.jaas.config=a.PlainLoginModule required password="hunter2"; | it needs sasl.mechanism
+            sasl.mechanism=SCRAM~sasl.jaas.config=a.ScramLoginModule required password="hunter2"; | it needs sasl.mechanism
+            sasl.mechanism=PLAIN~sasl.pasword=hunter2 | SASL needs sasl.jaas.config
             sasl.mechanism=PLAIN~sasl.jaas.config=M required password=\u201chunter2\u201d; | typographic quotes
             sasl.mechanism=PLAIN~sasl.jaas.config=com.acme.OwnLoginModule required password="hunter2"; | com.acme.OwnLoginModule
             ssl.key.password=hunter2\\users | Write each backslash twice
@@ -98,20 +88,19 @@ final class KafkaClientConfigParserTest {
 
     @Test
     void noClusterGetsThePasswordOfAnother() {
-        assertThatThrownBy(() -> parse("a.bootstrap.servers=127.0.0.1:2~b.bootstrap.servers=127.0.0.1:3"))
-                .hasMessageContaining("in its a.bootstrap.servers or b.bootstrap.servers");
-        assertThat(parse("a.bootstrap.servers=127.0.0.1:1~b.bootstrap.servers=127.0.0.1:3~b.sasl.jaas.config=x"))
-                .doesNotContainKey(KafkaClientConfigParser.JAAS);
-        assertThatThrownBy(() -> open("source.security.protocol=SASL_SSL").close())
+        assertThatThrownBy(() -> parse("a.bootstrap.servers=127.0.0.1:1~b.bootstrap.servers=127.0.0.1:3"))
+                .hasMessageContaining("it has a.bootstrap.servers, but no bootstrap.servers");
+        assertThatThrownBy(() -> open("bootstrap.servers=127.0.0.1:2~security.protocol=SASL_SSL")
+                        .close())
                 .hasMessageContaining("in its bootstrap.servers");
     }
 
     @Test
     void aBrokerThatDoesNotAnswerIsExplainedByWhereItsAddressCameFrom() {
-        try (MirrorSourceConnections connections = open("producer.security.protocol=SSL")) {
+        try (MirrorSourceConnections connections = open("security_protocol=SSL")) {
             assertThat(connections.unreachable(new Node(-1, "127.0.0.1", 1), null))
                     .hasMessageEndingWith(
-                            "need security.protocol, which old.properties does not have (producer.security.protocol is not used)");
+                            "need security.protocol, which old.properties does not have (security_protocol is not used)");
             assertThat(connections.unreachable(new Node(2, "kafka", 9092), null))
                     .hasMessageContaining("The source advertises this address for its broker 2")
                     .hasMessageNotContaining("SASL");
@@ -121,7 +110,6 @@ final class KafkaClientConfigParserTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "sasl.oauthbearer.method=oidc~sasl.oauthbearer.client.id=ann~sasl.oauthbearer.client.secret=secret~sasl.oauthbearer.extensions=logicalCluster=c",
                 "sasl.oauthbearer.client.credentials.client.id=ann~sasl.oauthbearer.client.credentials.client.secret=secret",
                 "sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler"
                         + "~sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=\"ann\" clientSecret=\"secret\";"
@@ -164,17 +152,6 @@ final class KafkaClientConfigParserTest {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(("{\"access_token\":\"" + token + "\"}").getBytes(StandardCharsets.UTF_8));
         }
-    }
-
-    @Test
-    void theKeytabOfLibrdkafkaBecomesAJaasEntry() {
-        assertThat(parse(SASL + "sasl.kerberos.keytab=mirror.keytab~sasl.kerberos.principal=mirror@SHOP"))
-                .containsEntry("sasl.kerberos.service.name", "kafka")
-                .extractingByKey(KafkaClientConfigParser.JAAS)
-                .asString()
-                .contains("Krb5LoginModule required", " keyTab=\"mirror.keytab\" principal=\"mirror@SHOP\";");
-        assertThatThrownBy(() -> parse(SASL + "sasl.mechanisms=GSSAPI~sasl.kerberos.keytab=mirror.keytab"))
-                .hasMessageContaining("no sasl.kerberos.principal");
     }
 
     private static String base64(String text) {

@@ -55,19 +55,6 @@ class MirrorSourceClientConfigTest {
     }
 
     @Test
-    void aMistypedMechanismIsNamed() {
-        Map<String, String> file = KafkaClientConfigParser.parse(SOURCE, """
-                bootstrap.servers=127.0.0.1:1
-                security.protocol=SASL_PLAINTEXT
-                sasl.mechanism=SCRAM
-                sasl.username=a
-                sasl.password=hunter2
-                """);
-        assertThatThrownBy(() -> new KafkaMirrorSourceClient(SOURCE, file).close())
-                .hasMessageContaining("needs the sasl.mechanism PLAIN");
-    }
-
-    @Test
     void anAbsentTokenServerIsNamedWithoutAStackTrace() {
         MirrorSourceClientConfig properties = new MirrorSourceClientConfig(
                 SOURCE,

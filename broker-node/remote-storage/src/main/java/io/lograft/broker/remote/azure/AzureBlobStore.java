@@ -81,7 +81,7 @@ public final class AzureBlobStore implements CloudObjectStore {
     public AzureBlobStore withSasToken(String token) {
         String account = caller.address().location().account();
         return new AzureBlobStore(
-                new AzureContainerCaller(caller, () -> AzureCredentialsParser.parse(token, account)), use);
+                new AzureContainerCaller(caller, () -> AzureCredentialsParser.parse(List.of(token), account)), use);
     }
 
     @Override

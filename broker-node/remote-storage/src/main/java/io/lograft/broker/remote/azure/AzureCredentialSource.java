@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,22 +59,24 @@ interface AzureCredentialSource extends AutoCloseable {
         if (values.isEmpty()) {
             throw new AzureCredentialException("none of the variables " + String.join(", ", VARIABLES) + " is set");
         }
-        return AzureCredentialsParser.parse(String.join("\n", values), account);
+        return AzureCredentialsParser.parse(values, account);
     }
 
     /** The file is read for each request, which is comparatively cheap, so a rotated key applies at once. */
     private static AzureCredential fromFile(Path path, String account) throws AzureCredentialException {
         try {
             if (!Files.isDirectory(path)) {
-                return AzureCredentialsParser.parse(CloudSecretReader.read(path), account);
+                return AzureCredentialsParser.parse(List.of(CloudSecretReader.read(path)), account);
             }
-            List<String> values = CloudSecretReader.readDirectory(path, AzureCredentialsParser::namesASecret).stream()
-                    .map(Map.Entry::getValue)
+            List<String> names = new ArrayList<>(VARIABLES);
+            names.add("azurestorageaccountkey");
+            List<String> values = CloudSecretReader.readDirectory(path, names).values().stream()
+                    .filter(value -> !value.isEmpty())
                     .toList();
             if (values.isEmpty()) {
                 throw new AzureCredentialException("it has none of the files " + String.join(", ", VARIABLES));
             }
-            return AzureCredentialsParser.parse(String.join("\n", values), account);
+            return AzureCredentialsParser.parse(values, account);
         } catch (IOException failed) {
             throw new AzureCredentialException(CloudSecretReader.whyUnreadable(path, failed));
         }

@@ -1,18 +1,17 @@
 package io.lograft.broker.remote.cloud;
 
-import io.lograft.model.SettingsText;
+import io.lograft.model.NotUtf8Exception;
+import io.lograft.model.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Reads a store's keys and tokens from files and variables. No message quotes their content. */
 public final class CloudSecretReader {
@@ -22,21 +21,20 @@ public final class CloudSecretReader {
 
     public static String read(Path file) throws IOException {
         try (InputStream bytes = Files.newInputStream(file)) {
-            return SettingsText.lenient(bytes.readNBytes(BYTES_MAX));
+            return Utf8Text.decode(bytes.readNBytes(BYTES_MAX));
         }
     }
 
-    /** Returns the wanted names and their values from a directory with one file for each, as Kubernetes mounts a secret. */
-    public static List<Map.Entry<String, String>> readDirectory(Path directory, Predicate<String> isWanted)
-            throws IOException {
-        List<Map.Entry<String, String>> values = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                // Notepad adds this ending.
-                String name = file.getFileName().toString().replaceFirst("\\.txt$", "");
-                if (isWanted.test(name)) {
-                    values.add(Map.entry(name, read(file)));
-                }
+    /** Returns the values of those names that have a file in the directory, as Kubernetes mounts a secret. */
+    public static Map<String, String> readDirectory(Path directory, List<String> names) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        for (String name : names) {
+            try {
+                values.put(name, read(directory.resolve(name)).strip());
+            } catch (NoSuchFileException absent) {
+                // The caller knows which names it needs.
+            } catch (NotUtf8Exception notText) {
+                throw new IOException(name + ": " + notText.getMessage(), notText);
             }
         }
         return values;

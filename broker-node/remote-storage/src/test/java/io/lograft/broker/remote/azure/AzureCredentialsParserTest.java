@@ -3,6 +3,7 @@ package io.lograft.broker.remote.azure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,28 +16,15 @@ final class AzureCredentialsParserTest {
     @ValueSource(
             strings = {
                 KEY,
-                "# The second key\r\n " + KEY + "\r\n",
-                "\"" + KEY + "\"",
-                "export AZURE_STORAGE_ACCOUNT=acme\nexport AZURE_STORAGE_KEY='" + KEY + "'",
+                " " + KEY + "\r\n",
                 "DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=" + KEY
                         + ";EndpointSuffix=core.windows.net",
-                "AZURE_STORAGE_CONNECTION_STRING=\"AccountKey=" + KEY + ";AccountName=acme\"\nAZURE_STORAGE_KEY=" + KEY
             })
     void aKeyIsFoundAsToolsShowIt(String text) throws AzureCredentialException {
-        assertThat(AzureCredentialsParser.parse(text, "acme"))
+        assertThat(AzureCredentialsParser.parse(List.of(text), "acme"))
                 .isEqualTo(new AzureCredential(AzureCredential.Kind.ACCOUNT_KEY, KEY))
                 .asString()
                 .doesNotContain("hunter22");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {64, 76})
-    void aWrappedKeyIsJoined(int width) throws AzureCredentialException {
-        String key = "k".repeat(86) + "==";
-
-        assertThat(AzureCredentialsParser.parse(key.substring(0, width) + "\r\n" + key.substring(width) + "\n", "acme")
-                        .secret())
-                .isEqualTo(key);
     }
 
     @ParameterizedTest
@@ -44,14 +32,11 @@ final class AzureCredentialsParserTest {
             strings = {
                 SAS,
                 "?" + SAS,
-                "\"" + SAS + "\"\n",
                 "sp=rwdl&se=2030-01-01T00:00:00Z&sig=hunter22+%3D&sr=c",
-                "https://acme.blob.core.windows.net/history?" + SAS,
-                "AZURE_STORAGE_SAS_TOKEN=\"?" + SAS + "\"",
                 "BlobEndpoint=https://acme.blob.core.windows.net/;SharedAccessSignature=" + SAS
             })
     void aSasIsFoundAsToolsShowIt(String text) throws AzureCredentialException {
-        assertThat(AzureCredentialsParser.parse(text, "acme"))
+        assertThat(AzureCredentialsParser.parse(List.of(text), "acme"))
                 .isEqualTo(new AzureCredential(AzureCredential.Kind.SAS, SAS));
     }
 
@@ -65,10 +50,14 @@ final class AzureCredentialsParserTest {
                 "sp=r&se=2030-01-01&sig=               | must have an account key",
                 "sp=r&sig=hunter22%                    | a character that a URL must not have",
                 "AccountName=other;AccountKey=" + KEY + " | another account than acme",
-                KEY + ";" + SAS + "                    | several different"
+                "\"" + KEY + "\"                         | without quotes",
+                KEY + " # new                          | a comment",
+                "AZURE_STORAGE_SAS_TOKEN=" + SAS + "   | the name of a variable",
+                "https://acme.blob.core.windows.net/history?" + SAS + " | must have an account key",
+                "AccountKey=" + KEY + ";SharedAccessSignature=" + SAS + " | several different"
             })
     void anythingElseIsRefusedWithoutAQuote(String text, String reason) {
-        assertThatThrownBy(() -> AzureCredentialsParser.parse(text, "acme"))
+        assertThatThrownBy(() -> AzureCredentialsParser.parse(List.of(text), "acme"))
                 .isInstanceOf(AzureCredentialException.class)
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hunter22");
