@@ -73,9 +73,10 @@ public record MissingOffsetResolver(Supplier<ClusterImage> image, LongSupplier w
                 });
     }
 
+    /** An offset without a leader epoch may be a mirror's too, because mirrors have set no mark below metadata version 8. */
     private static boolean hasOwnOffset(GroupReply.Offsets fetched, PartitionId id) {
         CommittedOffset offset = fetched.offsets().get(id);
-        return offset != null && offset.leaderEpoch() != CommittedOffset.MIRRORED;
+        return offset != null && offset.leaderEpoch() >= 0;
     }
 
     private static GroupReply refusal(String cause) {

@@ -115,8 +115,18 @@ final class MissingOffsetsTest {
         assertThat(offsets(fetch(named(), true))).startsWith(LOG_START);
         commit(LOG_START + 1, CommittedOffset.MIRRORED);
         assertThat(offsets(fetch(named(), true))).startsWith(LOG_START + 1);
-        commit(LOG_START - 1, -1);
+        commit(LOG_START - 1, 0);
         assertThat(offsets(fetch(named(), true))).startsWith(LOG_START - 1);
+    }
+
+    /** Mirrors have stored their offsets in this form below metadata version 8. */
+    @Test
+    void soDoesAnOffsetWithoutALeaderEpoch() {
+        set(EarliestResetPeriod.from(ServedBroker.WALL_MS));
+
+        commit(LOG_START - 1, -1);
+
+        assertThat(offsets(fetch(named(), true))).startsWith(LOG_START);
     }
 
     /** A mirror and Kafka's tools ask for all offsets. */
