@@ -118,11 +118,9 @@ public final class MirrorChangeOver {
                 awaitDeletions();
                 List<MirrorFinding> accepted = checkClusters(refusedGroups);
                 checkSourceUnchanged();
-                if (accepted.stream().anyMatch(FindingKind::mayLackSchemas)) {
-                    pauseSchemaIds();
-                }
+                notes.addAll(schemaIds().beforePromotion(accepted));
             } else if (request.isFailover()) {
-                keepSchemaIdsOfSource();
+                notes.addAll(schemaIds().beforeFailover());
             }
         } catch (RequestFailedException failure) {
             throw hasBegun ? undo(failure) : failure;
@@ -365,48 +363,6 @@ public final class MirrorChangeOver {
         retries.requireNone(sourceStillMoving().or(() -> quiescence.notReached(copies)));
     }
 
-    /** Makes sure that this cluster gives no schema id that the lost source may have given. */
-    private void keepSchemaIdsOfSource() {
-        if (!mirror.source().registryUrl().isEmpty()) {
-            skipSchemaIds();
-        } else if (actions.lastFindings()
-                .map(findings -> findings.stream().anyMatch(FindingKind::mayLackSchemas))
-                .orElse(true)) {
-            pauseSchemaIds();
-        }
-    }
-
-    /** A failover must not wait for the registry's log, so it pauses the ids if they cannot be skipped now. */
-    private void skipSchemaIds() {
-        if (!actions.image().supports(Feature.PAUSED_SCHEMA_IDS)) {
-            retries.run(() -> actions.skipSchemaIds(schemaJumpCount()), ChangeOverRetries::mayPass);
-            return;
-        }
-        try {
-            actions.skipSchemaIds(schemaJumpCount());
-        } catch (RequestFailedException failure) {
-            notes.add(failure.getMessage());
-            pauseSchemaIds();
-        }
-    }
-
-    private int schemaJumpCount() {
-        return SourceSchemaIds.jumpCount(actions.image(), topics.values());
-    }
-
-    /** The pause is in the metadata, so that a change-over does not depend on a registry that may not exist yet. */
-    private void pauseSchemaIds() {
-        if (!actions.image().supports(Feature.PAUSED_SCHEMA_IDS)) {
-            notes.add("below metadata version " + Feature.PAUSED_SCHEMA_IDS.version()
-                    + ", a new schema may get an id that the copied records use; run \"lograft schema import\" first");
-            return;
-        }
-        retries.run(() -> actions.pauseSchemaIds(schemaJumpCount()), ChangeOverRetries::mayPass);
-        notes.add(
-                "the copied records may name schemas that this cluster lacks, so its registry gives no ids; bring them"
-                        + " with \"lograft schema import\", and then run \"lograft schema config --mode READWRITE\"");
-    }
-
     /** Its outcome may be unknown, so it decides itself whether a failure is undone. */
     private void makeWritable() {
         Check.that(hasBegun, "a change-over changes topics before it has stored a step");
@@ -497,6 +453,10 @@ public final class MirrorChangeOver {
 
     private SortedSet<String> names() {
         return new TreeSet<>(topics.keySet());
+    }
+
+    private ChangeOverSchemaIds schemaIds() {
+        return new ChangeOverSchemaIds(actions, retries, mirror, topics.values());
     }
 
     private ChangeOverCompletion completion() {

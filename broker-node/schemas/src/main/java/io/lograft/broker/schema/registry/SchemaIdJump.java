@@ -24,6 +24,10 @@ public record SchemaIdJump(int floor) {
      * Returns a jump that also avoids the ids after jumps which the copy does not know of. It passes the seconds of the clock,
      * which advance faster than schemas are registered. So two jumps from the same copy do not arrive at the same id.
      *
+     * <p>The clock cannot replace the count. A source that has jumped twice in a row is further ahead of the clock than one
+     * jump of its copy gets. And if the ids are above the clock's seconds, the clock only moves a jump within one step. In
+     * both cases the copy could continue below the source's lost ids, and run into them.
+     *
      * @param jumpCount 1, plus one for each other cluster that is known to have continued the same copy
      */
     public static SchemaIdJump after(SchemaRegistryImage copy, int jumpCount, long wallMs) {

@@ -51,6 +51,20 @@ final class SchemaIdJumpTest {
         assertThat(Math.abs(second - first)).isGreaterThanOrEqualTo(600);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {5, 900_000_000})
+    void onlyTheCountPassesASourceThatHasJumpedTwiceInARow(int highest) {
+        SchemaRegistryImage shared = SchemaRegistryImage.EMPTY.apply(
+                List.of(new SchemaRegistryRecord.HighestId(new SchemaId(".", highest))));
+        long nowMs = Instant.parse("2027-01-10T12:00:00Z").toEpochMilli();
+        SchemaRegistryImage source =
+                shared.apply(SchemaIdJump.after(shared, 1, nowMs).decide(shared).records());
+        int ofSource = SchemaIdJump.after(source, 1, nowMs).floor();
+
+        assertThat(SchemaIdJump.after(shared, 1, nowMs + 600_000).floor()).isLessThan(ofSource);
+        assertThat(SchemaIdJump.after(shared, 3, nowMs + 600_000).floor()).isGreaterThan(ofSource + 10_000);
+    }
+
     @Test
     void aClockThatIsFarAheadLeavesIds() {
         assertThat(SchemaIdJump.after(copy, 1, Long.MAX_VALUE).floor()).isLessThan(Integer.MAX_VALUE / 2);
