@@ -77,11 +77,6 @@ public final class TransactionCoordinatorService {
         this.image = image;
     }
 
-    /** Returns true once this broker has metadata. */
-    public boolean isAvailable() {
-        return !image.get().clusterId().isEmpty();
-    }
-
     /** Finds the coordinator of a transactional id, and creates {@code __transaction_state} first if needed. */
     public CompletableFuture<LeaderLookupResult> find(String transactionalId) {
         return check(transactionalId)
