@@ -22,11 +22,7 @@ public record CliCommandResult(Optional<Object> document, Consumer<CommandOutput
     public static final CliCommandResult NONE = onlyAsText(out -> {});
 
     /** The JSON result of a delete command. Its field is null if there was nothing to delete. */
-    public record Deleted(Optional<String> deleted) {
-        public Deleted(String name) {
-            this(Optional.of(name));
-        }
-    }
+    public record Deleted(Optional<String> deleted) {}
 
     public static CliCommandResult of(Record document, Consumer<CommandOutputStream> text) {
         return new CliCommandResult(Optional.of(document), text, () -> {});

@@ -17,24 +17,16 @@ package io.lograft.record;
 public record SentSequences(
         long first, long previous, boolean isOldestPending, long idOfName, boolean hasEpochPerTransaction) {
     /** For producers without a name, and clients that send no sequences. */
-    public static final SentSequences NONE = new SentSequences(0, 0);
+    public static final SentSequences NONE = SentSequences.ofNamedProducer(0, 0);
 
-    public static final SentSequences OLDEST_PENDING = new SentSequences(0, 0, true);
+    public static final SentSequences OLDEST_PENDING = new SentSequences(0, 0, true, 0, false);
 
     /** For the batches of a transaction in Kafka's flow V2. */
     public static final SentSequences EPOCH_PER_TRANSACTION = new SentSequences(0, 0, false, 0, true);
 
-    public SentSequences(long first, long previous, boolean isOldestPending, long idOfName) {
-        this(first, previous, isOldestPending, idOfName, false);
-    }
-
     /** Creates the sequences of a named producer's batch. */
-    public SentSequences(long first, long previous) {
-        this(first, previous, false);
-    }
-
-    public SentSequences(long first, long previous, boolean isOldestPending) {
-        this(first, previous, isOldestPending, 0);
+    public static SentSequences ofNamedProducer(long first, long previous) {
+        return new SentSequences(first, previous, false, 0, false);
     }
 
     /**

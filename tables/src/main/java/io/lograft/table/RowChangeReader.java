@@ -183,7 +183,7 @@ final class RowChangeReader {
         }
         RowChange.Kind kind = envelope.get().kind();
         DecodedTableRow after = new DecodedTableRow(
-                rowShapeOf(envelope.get()), envelope.get().after().value());
+                rowShapeOf(envelope.get()), envelope.get().after().value(), null, "");
         return new Meaning(
                 kind,
                 envelope.get().timeUs().orElse(timeUs),

@@ -113,7 +113,7 @@ record TableWorkerContext(
     }
 
     private static CloudStoreSettings settingsOf(IcebergExportParameters.StoreAccess access, String optionPrefix) {
-        return new CloudStoreSettings(access.endpoint(), access.region(), Optional.of(access.credentials()))
+        return CloudStoreSettings.pathStyle(access.endpoint(), access.region(), Optional.of(access.credentials()))
                 .withNames(new CloudStoreSettingNames("--to", optionPrefix));
     }
 

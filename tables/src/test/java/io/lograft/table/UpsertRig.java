@@ -9,6 +9,7 @@ import io.lograft.record.RecordHeader;
 import io.lograft.table.IcebergCommitRecordBuffer.Entry;
 import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TableCommitOffsets;
+import io.lograft.table.commit.TableSourceCompaction;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicState;
 import io.lograft.table.lake.IcebergTable;
@@ -118,7 +119,7 @@ final class UpsertRig {
             long end = openTransactions.getOrDefault(logs.size(), log.size());
             logs.put(logs.size(), new TableSourceTopicState.Log(start, end, log.size(), OffsetGaps.NONE, -1));
         }
-        return new TableSourceTopicState(TestLake.ORIGIN, logs.size(), logs);
+        return new TableSourceTopicState(TestLake.ORIGIN, logs.size(), logs, TableSourceCompaction.NONE);
     }
 
     /** Deletes a partition's records, as retention does. The worker accepts the gap. */

@@ -318,7 +318,8 @@ public record BenchCaseCatalog(BenchOptions options) {
     }
 
     private static BenchCase many(int brokers) {
-        BenchClusterSpec shape = new BenchClusterSpec(brokers, BenchClusterSpec.Hardware.LOCAL, Map.of());
+        BenchClusterSpec shape = new BenchClusterSpec(
+                brokers, BenchClusterSpec.Hardware.LOCAL, BenchClusterSpec.Security.PLAINTEXT, Map.of());
         return kafkaClient("many partitions, " + brokers + " brokers", shape, BrokerStartupBenchmarks::many)
                 .withoutWarmUp()
                 .withRounds(1);

@@ -28,6 +28,7 @@ final class BrokerFailureBenchmarks {
     static final BenchClusterSpec HEALING = new BenchClusterSpec(
             4,
             BenchClusterSpec.Hardware.LOCAL,
+            BenchClusterSpec.Security.PLAINTEXT,
             Map.of("balance.dead.after.ms", "5000", "balance.disk.max.percent", "100"));
 
     private static final FixedRateLoad.Workload WORKLOAD =

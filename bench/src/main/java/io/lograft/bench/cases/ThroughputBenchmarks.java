@@ -25,8 +25,11 @@ import java.util.function.LongFunction;
 /** The benchmark cases that produce or consume at full speed. */
 final class ThroughputBenchmarks {
     static final int PARTITIONS = 6;
-    static final BenchClusterSpec RETAINING =
-            new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, Map.of("log.retention.check.interval.ms", "5000"));
+    static final BenchClusterSpec RETAINING = new BenchClusterSpec(
+            3,
+            BenchClusterSpec.Hardware.LOCAL,
+            BenchClusterSpec.Security.PLAINTEXT,
+            Map.of("log.retention.check.interval.ms", "5000"));
 
     private static final int KEYED_PARTITIONS = 48;
 

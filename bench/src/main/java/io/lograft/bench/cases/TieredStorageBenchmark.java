@@ -28,7 +28,9 @@ final class TieredStorageBenchmark {
 
     static void compare(BenchTrial trial) throws Exception {
         LograftBenchCluster brokers = trial.closeAtEnd(new LograftBenchCluster(
-                trial.workbench(), new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, startStore(trial))));
+                trial.workbench(),
+                new BenchClusterSpec(
+                        3, BenchClusterSpec.Hardware.LOCAL, BenchClusterSpec.Security.PLAINTEXT, startStore(trial))));
         brokers.start();
         BenchClientAdapter driver = trial.closeAtEnd(new SdkLoadDriver(brokers.grpcAddresses(), brokers.credentials()));
         int count = trial.options().scaled(trial.options().number("RECORDS", 1_000_000));

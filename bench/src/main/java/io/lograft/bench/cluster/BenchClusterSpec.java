@@ -9,13 +9,13 @@ import java.util.Map;
  * @param settings for Lograft's brokers
  */
 public record BenchClusterSpec(int brokers, Hardware hardware, Security security, Map<String, String> settings) {
-    public static final BenchClusterSpec ONE = new BenchClusterSpec(1, Hardware.LOCAL, Map.of());
-    public static final BenchClusterSpec THREE = new BenchClusterSpec(3, Hardware.LOCAL, Map.of());
+    public static final BenchClusterSpec ONE = new BenchClusterSpec(1, Hardware.LOCAL, Security.PLAINTEXT, Map.of());
+    public static final BenchClusterSpec THREE = new BenchClusterSpec(3, Hardware.LOCAL, Security.PLAINTEXT, Map.of());
     public static final BenchClusterSpec TLS = new BenchClusterSpec(3, Hardware.LOCAL, Security.TLS, Map.of());
 
     /** The short probation lets the next round begin soon after a disk has recovered. */
     public static final BenchClusterSpec CLOUD =
-            new BenchClusterSpec(3, Hardware.CLOUD, Map.of("health.probation.ms", "2000"));
+            new BenchClusterSpec(3, Hardware.CLOUD, Security.PLAINTEXT, Map.of("health.probation.ms", "2000"));
 
     /** The disks and links of the brokers. */
     public enum Hardware {
@@ -31,11 +31,6 @@ public record BenchClusterSpec(int brokers, Hardware hardware, Security security
 
         /** Both ends of each connection have a certificate. */
         TLS
-    }
-
-    /** Describes a cluster without TLS. */
-    public BenchClusterSpec(int brokers, Hardware hardware, Map<String, String> settings) {
-        this(brokers, hardware, Security.PLAINTEXT, settings);
     }
 
     public short replicas() {

@@ -13,6 +13,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -97,7 +98,7 @@ public final class GroupCommand implements Callable<Integer> {
                         ? ShareGroupAdminMisuseChecker.refusal(group, "delete")
                         : refused;
             }
-            return CliCommandResult.of(new CliCommandResult.Deleted(group), "deleted group " + group);
+            return CliCommandResult.of(new CliCommandResult.Deleted(Optional.of(group)), "deleted group " + group);
         }
     }
 }

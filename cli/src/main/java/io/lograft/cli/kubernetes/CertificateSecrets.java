@@ -102,7 +102,7 @@ final class CertificateSecrets {
     private void updateUser(String user, CertificateIssuer issuer) throws IOException {
         String secret = name + "-user-" + user;
         Map<String, String> stored = store.read(secret);
-        CredentialFiles files = new CredentialFiles(scratch);
+        CredentialFiles files = CredentialFiles.own(scratch);
         if (!isCurrent(stored, TlsFiles.OWN, issuer, List.of())) {
             files.writeKeyAndCertificate(issuer.user(user, CertificateIssuer.newKeys(), validity()));
         }

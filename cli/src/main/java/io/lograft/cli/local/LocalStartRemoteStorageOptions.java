@@ -40,7 +40,7 @@ final class LocalStartRemoteStorageOptions {
 
     /** Returns the validated broker settings, with absolute paths. Empty if no option was given. */
     Map<String, String> settings() {
-        CloudStoreSettings access = new CloudStoreSettings(
+        CloudStoreSettings access = CloudStoreSettings.pathStyle(
                 Optional.ofNullable(endpoint),
                 Optional.ofNullable(region),
                 Optional.ofNullable(credentials)

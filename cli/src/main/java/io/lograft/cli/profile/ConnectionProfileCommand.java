@@ -165,7 +165,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
         CliCommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
             ConnectionProfiles before = store.change(profiles -> profiles.without(name));
             return CliCommandResult.of(
-                    new CliCommandResult.Deleted(name),
+                    new CliCommandResult.Deleted(Optional.of(name)),
                     "deleted profile " + name + (before.isInUse(name) ? "; no profile is in use now" : ""));
         }
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -247,7 +248,7 @@ public final class QueueCommands extends ParentOnlyCommand {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.queues().delete(queue);
-            return CliCommandResult.of(new CliCommandResult.Deleted(queue), "deleted queue " + queue);
+            return CliCommandResult.of(new CliCommandResult.Deleted(Optional.of(queue)), "deleted queue " + queue);
         }
     }
 }

@@ -80,17 +80,17 @@ public record CertificateAuthorityDirectory(Path root) {
     /** Leaves the files of this user out of renewals, until new ones are written there, or the user is unblocked. */
     void markRemoved(String name) throws IOException {
         Files.writeString(
-                new CredentialFiles(user(name)).removalMark(), "\"lograft security renew\" leaves this user out.\n");
+                CredentialFiles.own(user(name)).removalMark(), "\"lograft security renew\" leaves this user out.\n");
     }
 
     void unmarkRemoved(String name) throws IOException {
         if (isMarkedRemoved(name)) {
-            Files.delete(new CredentialFiles(user(name)).removalMark());
+            Files.delete(CredentialFiles.own(user(name)).removalMark());
         }
     }
 
     boolean isMarkedRemoved(String name) {
-        return hasUser(name) && Files.exists(new CredentialFiles(user(name)).removalMark());
+        return hasUser(name) && Files.exists(CredentialFiles.own(user(name)).removalMark());
     }
 
     public CertificateIssuer issuer() throws IOException {
@@ -114,7 +114,7 @@ public record CertificateAuthorityDirectory(Path root) {
     }
 
     void addBroker(int id, List<String> hosts, Duration lifetime) throws IOException {
-        CredentialFiles files = new CredentialFiles(broker(id));
+        CredentialFiles files = CredentialFiles.own(broker(id));
         files.writeKeyAndCertificate(issuer().broker(
                         id,
                         withLoopback(hosts),
@@ -185,7 +185,7 @@ public record CertificateAuthorityDirectory(Path root) {
      * directory.
      */
     public List<String> ownExpiryNotes(Instant now) throws IOException {
-        return expiryNotes(List.of(new CredentialFiles(root), admin()), now, RENEW);
+        return expiryNotes(List.of(CredentialFiles.own(root), admin()), now, RENEW);
     }
 
     /**
@@ -243,7 +243,7 @@ public record CertificateAuthorityDirectory(Path root) {
                                     .filter(path ->
                                             root.relativize(path).toString().matches("broker-[0-9]+|users[/\\\\].+"))
                                     .sorted()
-                                    .map(CredentialFiles::new)
+                                    .map(CredentialFiles::own)
                                     .filter(holder -> !Files.exists(holder.removalMark())))
                     .toList();
         }

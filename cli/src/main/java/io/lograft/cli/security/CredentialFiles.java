@@ -28,8 +28,9 @@ public record CredentialFiles(Path directory, String baseName) {
     /** The file that Kafka's Java clients take as it is. */
     public static final String KAFKA_SETTINGS = "client.properties";
 
-    public CredentialFiles(Path directory) {
-        this(directory, TlsFiles.OWN);
+    /** Uses the usual names for the certificate and the key. */
+    public static CredentialFiles own(Path directory) {
+        return new CredentialFiles(directory, TlsFiles.OWN);
     }
 
     /** Opens a directory that has its files already. */

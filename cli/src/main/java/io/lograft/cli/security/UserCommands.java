@@ -110,7 +110,7 @@ final class UserCommands extends ParentOnlyCommand {
         }
 
         private Path addWithFiles(String user, CertificateAuthorityDirectory directory) throws IOException {
-            CredentialFiles files = new CredentialFiles(out != null ? out : directory.user(user));
+            CredentialFiles files = CredentialFiles.own(out != null ? out : directory.user(user));
             if (Files.exists(files.directory().resolve("ca.key"))) {
                 throw new IllegalArgumentException(
                         files.directory() + " has the CA's key; a user needs a directory of their own");

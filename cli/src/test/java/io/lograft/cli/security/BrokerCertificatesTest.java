@@ -185,7 +185,7 @@ class BrokerCertificatesTest {
     /** Adds a company's authority to the broker's {@code ca.crt}. */
     private TlsFiles.Own trustCompany() throws Exception {
         TlsFiles.Own company = signed("CN=Root,O=Shop", null);
-        new CredentialFiles(files.broker(1))
+        CredentialFiles.own(files.broker(1))
                 .writeTrustedAuthorities(List.of(files.trusted().getFirst(), company.certificate()));
         return company;
     }
@@ -287,7 +287,7 @@ class BrokerCertificatesTest {
                         "alice",
                         CertificateIssuer.newKeys(),
                         CertificateIssuer.Validity.lasting(CertificateAuthorityDirectory.USER_VALIDITY));
-        new CredentialFiles(files.user("alice")).writeKeyAndCertificate(alice);
+        CredentialFiles.own(files.user("alice")).writeKeyAndCertificate(alice);
         clock.pass(Duration.ofDays(59).toMillis());
         userOf(alice);
         assertThat(authenticator.users().note()).isEmpty();

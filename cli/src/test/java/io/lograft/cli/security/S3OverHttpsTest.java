@@ -85,7 +85,7 @@ final class S3OverHttpsTest {
         Path keys = Files.writeString(root.resolve("keys"), "ID:SECRET");
         return S3Store.open(
                 "s3://history",
-                new CloudStoreSettings(Optional.of(server.url()), Optional.empty(), Optional.of("file:" + keys)));
+                CloudStoreSettings.pathStyle(Optional.of(server.url()), Optional.empty(), Optional.of("file:" + keys)));
     }
 
     private Path trustStore() throws Exception {

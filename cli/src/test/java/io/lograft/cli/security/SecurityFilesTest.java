@@ -46,7 +46,7 @@ class SecurityFilesTest {
     void aRenewalLeavesOutRemovedUsers() throws IOException {
         CertificateAuthorityDirectory files = created();
         for (String user : List.of("alice", "bob")) {
-            new CredentialFiles(files.user(user))
+            CredentialFiles.own(files.user(user))
                     .writeKeyAndCertificate(files.issuer()
                             .user(
                                     user,

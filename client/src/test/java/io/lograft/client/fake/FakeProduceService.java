@@ -160,7 +160,7 @@ final class FakeProduceService extends ProduceServiceGrpc.ProduceServiceImplBase
         }
 
         private FakePartition.Outcome append(FakePartition partition, ProduceBatch batch) {
-            SentSequences sent = new SentSequences(batch.getFirstSequence(), batch.getPreviousSequence());
+            SentSequences sent = SentSequences.ofNamedProducer(batch.getFirstSequence(), batch.getPreviousSequence());
             return partition.append(batch.getRecords().toByteArray(), sent);
         }
 

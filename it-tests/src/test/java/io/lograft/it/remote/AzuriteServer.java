@@ -133,7 +133,7 @@ public final class AzuriteServer implements AfterEachCallback {
     }
 
     public CloudStoreSettings access() {
-        return new CloudStoreSettings(Optional.of(endpoint()), Optional.empty(), Optional.of(credentials()));
+        return CloudStoreSettings.pathStyle(Optional.of(endpoint()), Optional.empty(), Optional.of(credentials()));
     }
 
     private String output() {

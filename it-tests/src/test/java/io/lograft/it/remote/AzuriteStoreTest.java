@@ -123,7 +123,7 @@ class AzuriteStoreTest extends ObjectStoreContract {
     void namesAWrongKeyOrSasAndTakesTheRightOneFromTheSameFile(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys");
         CloudStoreSettings access =
-                new CloudStoreSettings(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
+                CloudStoreSettings.pathStyle(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
         List<ByteBuffer> large = List.of(ByteBuffer.allocate(8 << 20));
         try (ObjectStore changing = ObjectStoreFactory.open(url, access)) {
             Files.writeString(keys, "hunter22".repeat(11));

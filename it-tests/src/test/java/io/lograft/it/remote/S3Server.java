@@ -87,7 +87,7 @@ public final class S3Server implements AfterEachCallback {
     }
 
     public CloudStoreSettings access() {
-        return new CloudStoreSettings(
+        return CloudStoreSettings.pathStyle(
                 Optional.of("http://" + host + ":" + port),
                 Optional.empty(),
                 Optional.of("file:" + home.resolve("credentials")));

@@ -94,7 +94,7 @@ abstract class S3ServerContract extends ObjectStoreContract {
     void namesAWrongKeyAndTakesTheRightOneFromTheSameFile(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys");
         CloudStoreSettings access =
-                new CloudStoreSettings(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
+                CloudStoreSettings.pathStyle(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
         List<ByteBuffer> large = List.of(ByteBuffer.allocate(8 << 20));
         try (ObjectStore changing = ObjectStoreFactory.open(S3Server.URL + "/keys", access)) {
             Files.writeString(keys, "unknown:hunter22");

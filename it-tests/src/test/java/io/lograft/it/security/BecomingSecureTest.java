@@ -103,7 +103,7 @@ class BecomingSecureTest {
 
     private void replaceCertificates(Lograft own, RecordLoad load, GeneratedClientLoad generated) throws Exception {
         renew("--keep-keys");
-        CredentialFiles former = new CredentialFiles(root.resolve("former"));
+        CredentialFiles former = CredentialFiles.own(root.resolve("former"));
         admin.runs("security user add admin --certificate --out " + former.directory());
         renew("--ca begin");
         former.writeTrustedAuthorities(new CertificateAuthorityDirectory(files).trusted());

@@ -1,6 +1,7 @@
 package io.lograft.it.security;
 
 import io.lograft.broker.log.state.AppendTimes;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -47,8 +48,8 @@ record InflatedTieredPartition(Path bucket, String prefix) {
         }
         Files.write(
                 file,
-                RemoteManifestCodec.encode(
-                        new RemoteManifest(real.id(), real.generation(), real.topic(), real.extent(), 0, pages)));
+                RemoteManifestCodec.encode(new RemoteManifest(
+                        real.id(), real.generation(), real.topic(), real.extent(), 0, pages, HeldObjects.NONE)));
     }
 
     private RemoteObject writePage(RemoteObjectKeys keys, long first) throws IOException {

@@ -56,7 +56,7 @@ abstract class ProbeCases {
         assertThat(as(foreign).tries(work).err())
                 .startsWith("error: UNAVAILABLE")
                 .contains("certificate");
-        new CredentialFiles(foreign).writeTrustedAuthorities(cluster.files.trusted());
+        CredentialFiles.own(foreign).writeTrustedAuthorities(cluster.files.trusted());
         assertThat(as(foreign).tries(work).err()).startsWith("error: ");
     }
 

@@ -369,7 +369,7 @@ abstract class RenewalCases {
 
     private Path certified(Path directory, Duration life) throws IOException {
         Instant now = Instant.now();
-        new CredentialFiles(directory)
+        CredentialFiles.own(directory)
                 .writeKeyAndCertificate(cluster.files
                         .issuer()
                         .user(

@@ -130,7 +130,7 @@ public final class SecureCluster implements AutoCloseable {
 
     /** Files with which a client trusts the brokers, and is nobody. */
     public Path stranger() throws IOException {
-        CredentialFiles holder = new CredentialFiles(Files.createTempDirectory(root, "stranger"));
+        CredentialFiles holder = CredentialFiles.own(Files.createTempDirectory(root, "stranger"));
         holder.writeTrustedAuthorities(files.trusted());
         return holder.directory();
     }

@@ -45,7 +45,7 @@ abstract class SignInCases {
     })
     void aBadCertificateIsRefusedWithItsCause(String name, int fromDay, int untilDay, boolean isForeign, String cause)
             throws Exception {
-        CredentialFiles holder = new CredentialFiles(cluster.stranger());
+        CredentialFiles holder = CredentialFiles.own(cluster.stranger());
         Instant now = Instant.now();
         holder.writeKeyAndCertificate((isForeign ? CertificateIssuer.create() : cluster.files.issuer())
                 .user(
@@ -68,7 +68,7 @@ abstract class SignInCases {
     @Test
     void mappingRulesNameTheUsersOfAnotherAuthority() throws Exception {
         CertificateIssuer company = CertificateIssuer.create();
-        CredentialFiles carol = new CredentialFiles(cluster.stranger());
+        CredentialFiles carol = CredentialFiles.own(cluster.stranger());
         carol.writeKeyAndCertificate(company.user(
                 "mapped-carol", CertificateIssuer.newKeys(), CertificateIssuer.Validity.lasting(Duration.ofDays(1))));
         Path trusted = cluster.files.broker(1).resolve("clients-ca.crt");
@@ -90,7 +90,7 @@ abstract class SignInCases {
 
     @Test
     void aClientRefusesABrokerOfAnotherAuthorityOrHost() throws Exception {
-        CredentialFiles distrustful = new CredentialFiles(cluster.stranger());
+        CredentialFiles distrustful = CredentialFiles.own(cluster.stranger());
         distrustful.writeTrustedAuthorities(
                 CertificateIssuer.create().authority().chain());
         LograftOptions hasty = LograftOptions.of(cluster.brokers.address(1)).withConnectTimeout(Duration.ZERO);

@@ -105,7 +105,7 @@ final class AvroUnionAdapter {
 
     private static Adapted asUnion(TableValueType.Field field) {
         TableValueType union = new TableValueType.Struct(
-                List.of(new TableValueType.Field(field.branchName(), TableValueType.innermost(field.shape()))),
+                List.of(TableValueType.Field.of(field.branchName(), TableValueType.innermost(field.shape()))),
                 true,
                 "");
         return new Adapted(

@@ -89,7 +89,8 @@ public final class IcebergMetadataColumns {
     }
 
     private static TableValueType.Struct own(String name, TableValueType shape, String identity) {
-        return new TableValueType.Struct(List.of(new TableValueType.Field(name, shape, identity, Set.of(), "")));
+        return new TableValueType.Struct(
+                List.of(new TableValueType.Field(name, shape, identity, Set.of(), "")), false, "");
     }
 
     /** Returns true if the field is a metadata column that only some tables have. */

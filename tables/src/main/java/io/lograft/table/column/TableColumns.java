@@ -144,7 +144,8 @@ public final class TableColumns {
 
     /** Returns the type of a row's part that has a whole value in one column. */
     public static TableValueType.Struct wholeValue(TableValueType shape) {
-        return new TableValueType.Struct(List.of(new TableValueType.Field(VALUE, shape, WHOLE_VALUE, Set.of(), "")));
+        return new TableValueType.Struct(
+                List.of(new TableValueType.Field(VALUE, shape, WHOLE_VALUE, Set.of(), "")), false, "");
     }
 
     /** Returns true if any value has had a column. */

@@ -47,11 +47,7 @@ public sealed interface TableValueType {
      * @param isUnion true if the fields are the branches of an Avro union, of which each value has one
      * @param recordName the name of an Avro record; otherwise empty
      */
-    record Struct(List<Field> fields, boolean isUnion, String recordName) implements TableValueType {
-        public Struct(List<Field> fields) {
-            this(fields, false, "");
-        }
-    }
+    record Struct(List<Field> fields, boolean isUnion, String recordName) implements TableValueType {}
 
     record ListOf(TableValueType element) implements TableValueType {}
 
@@ -65,8 +61,9 @@ public sealed interface TableValueType {
      * @param branchName the name that the field's innermost type has as a branch of an Avro union; may be empty
      */
     record Field(String name, TableValueType shape, String identity, Set<String> aliases, String branchName) {
-        public Field(String name, TableValueType shape) {
-            this(name, shape, "", Set.of(), "");
+        /** Creates a field that has only a name and a type. */
+        public static Field of(String name, TableValueType shape) {
+            return new Field(name, shape, "", Set.of(), "");
         }
     }
 

@@ -54,8 +54,10 @@ public record IcebergCommittedOffsets(
     }
 
     /** Creates the position of a table that has had only one source topic. */
-    public IcebergCommittedOffsets(TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
-        this(origin, marks, errorRows, Map.of(), 0, -1, Optional.empty(), TableCompactionState.NONE);
+    public static IcebergCommittedOffsets ofOneTopic(
+            TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
+        return new IcebergCommittedOffsets(
+                origin, marks, errorRows, Map.of(), 0, -1, Optional.empty(), TableCompactionState.NONE);
     }
 
     static int highestEpochOf(Map<Integer, TableSourceOffset> marks) {
@@ -96,7 +98,7 @@ public record IcebergCommittedOffsets(
     }
 
     public static IcebergCommittedOffsets ofNewTable(TableSourceTopicId origin, IcebergTableKind kind) {
-        IcebergCommittedOffsets first = new IcebergCommittedOffsets(origin, Map.of(), 0);
+        IcebergCommittedOffsets first = IcebergCommittedOffsets.ofOneTopic(origin, Map.of(), 0);
         return kind == IcebergTableKind.UPSERT ? first.with(UpsertTableState.NEW) : first;
     }
 

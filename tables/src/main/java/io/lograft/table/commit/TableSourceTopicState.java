@@ -14,10 +14,6 @@ import java.util.stream.IntStream;
  */
 public record TableSourceTopicState(
         TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs, TableSourceCompaction compaction) {
-    /** Creates the state of a topic that was never compacted. */
-    public TableSourceTopicState(TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs) {
-        this(origin, partitionCount, logs, TableSourceCompaction.NONE);
-    }
 
     /**
      * A partition's log.
@@ -26,18 +22,13 @@ public record TableSourceTopicState(
      * @param highWatermark lies beyond the end while a transaction is open
      * @param lastUncleanEpoch the last leader epoch that may have begun with a loss of records
      */
-    public record Log(long start, long end, long highWatermark, OffsetGaps gaps, int lastUncleanEpoch) {
-        /** Creates a log without an open transaction. */
-        public Log(long start, long end, OffsetGaps gaps, int lastUncleanEpoch) {
-            this(start, end, end, gaps, lastUncleanEpoch);
-        }
-    }
+    public record Log(long start, long end, long highWatermark, OffsetGaps gaps, int lastUncleanEpoch) {}
 
     /** Returns the state that the topic has if its open transactions end now. */
     public TableSourceTopicState afterOpenTransactions() {
         Map<Integer, Log> ended = new HashMap<>(logs);
-        ended.replaceAll(
-                (partition, log) -> new Log(log.start(), log.highWatermark(), log.gaps(), log.lastUncleanEpoch()));
+        ended.replaceAll((partition, log) ->
+                new Log(log.start(), log.highWatermark(), log.highWatermark(), log.gaps(), log.lastUncleanEpoch()));
         return new TableSourceTopicState(origin, partitionCount, ended, compaction);
     }
 

@@ -66,7 +66,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
                 .put(envelope.payload().slice())
                 .array();
         decoder = DecoderFactory.get().binaryDecoder(payload, decoder);
-        return new DecodedTableRow(root.shape(), root.reading().from(decoder));
+        return new DecodedTableRow(root.shape(), root.reading().from(decoder), null, "");
     }
 
     private AvroFieldDecoder compile(Schema type) {
@@ -142,7 +142,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
                     > 1;
             String name = isAmbiguous ? branch.getFullName().replace('.', '_') : branch.getName();
             parts.add(budget.field(name, () -> compile(branch)));
-            fields.add(new TableValueType.Field(name, parts.getLast().shape()));
+            fields.add(TableValueType.Field.of(name, parts.getLast().shape()));
         }
         int[] slots = all.stream().mapToInt(branches::indexOf).toArray();
         return new AvroFieldDecoder(new TableValueType.Struct(fields, true, ""), in -> {

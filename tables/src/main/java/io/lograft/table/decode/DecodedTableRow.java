@@ -11,13 +11,6 @@ import io.lograft.table.column.TableValueType;
  * @param title the title of a JSON Schema, which is the name of Kafka Connect's schema; otherwise empty
  */
 public record DecodedTableRow(TableValueType shape, Object value, String messageType, String title) {
-    public DecodedTableRow(TableValueType shape, Object value, String messageType) {
-        this(shape, value, messageType, "");
-    }
-
-    public DecodedTableRow(TableValueType shape, Object value) {
-        this(shape, value, null);
-    }
 
     /** Returns the full name of a Protobuf message or an Avro record, and otherwise an empty text. */
     public String typeName() {

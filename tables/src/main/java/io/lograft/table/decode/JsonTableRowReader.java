@@ -163,13 +163,13 @@ final class JsonTableRowReader implements PayloadTableRowReader {
         outline.properties().forEach((name, schema) -> {
             indexes.put(name, parts.size());
             parts.add(budget.field(name, () -> compile(schema)));
-            fields.add(new TableValueType.Field(name, parts.getLast().shape()));
+            fields.add(TableValueType.Field.of(name, parts.getLast().shape()));
         });
         boolean isOpen = outline.otherProperties().asBoolean(true);
         if (isOpen) {
-            fields.add(new TableValueType.Field(OTHER, TableValueType.JSON));
+            fields.add(TableValueType.Field.of(OTHER, TableValueType.JSON));
         }
-        return new Part(new TableValueType.Struct(fields), in -> {
+        return new Part(new TableValueType.Struct(fields, false, ""), in -> {
             if (!in.isExpectedStartObjectToken()) {
                 return misfit(in, "an object");
             }

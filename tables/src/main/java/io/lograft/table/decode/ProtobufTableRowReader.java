@@ -66,7 +66,7 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
         Part root = roots.computeIfAbsent(type, first -> message(type, budgets.get()));
         Object value = root.conversion().of(message);
         return new DecodedTableRow(
-                root.shape(), unknown == null ? value : new FlawedValue(value, unknown), type.getFullName());
+                root.shape(), unknown == null ? value : new FlawedValue(value, unknown), type.getFullName(), "");
     }
 
     private Part message(Descriptor type, IcebergStructLimiter budget) {
@@ -114,9 +114,9 @@ final class ProtobufTableRowReader implements PayloadTableRowReader {
         for (FieldDescriptor field : type.getFields()) {
             parts.add(budget.field(field.getName(), () -> field(field, budget)));
             // The number identifies no column: a new field with a known number cannot be told from a renamed one.
-            fields.add(new TableValueType.Field(field.getName(), parts.getLast().shape()));
+            fields.add(TableValueType.Field.of(field.getName(), parts.getLast().shape()));
         }
-        return new Part(new TableValueType.Struct(fields), message -> {
+        return new Part(new TableValueType.Struct(fields, false, ""), message -> {
             cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {

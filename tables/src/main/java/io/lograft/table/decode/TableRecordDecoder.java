@@ -173,7 +173,8 @@ public final class TableRecordDecoder {
     }
 
     private static DecodingOutcome bytes(byte[] value) {
-        return new DecodingOutcome.Decoded(null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value)));
+        return new DecodingOutcome.Decoded(
+                null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value), null, ""));
     }
 
     /** Decodes a key whose schema id {@link #decodeKey} has not trusted. Returns empty with {@code --key bytes}. */

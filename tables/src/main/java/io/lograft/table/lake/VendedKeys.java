@@ -44,7 +44,7 @@ public final class VendedKeys {
 
     /** Returns the settings with the catalog's endpoint and region, where the operator has given none. */
     CloudStoreSettings completed(CloudStoreSettings s3, String url) {
-        return new CloudStoreSettings(
+        return CloudStoreSettings.pathStyle(
                         s3.endpoint().or(() -> property(url, "s3.endpoint")),
                         s3.region().or(() -> property(url, "client.region")).or(() -> property(url, "s3.region")),
                         s3.credentials())

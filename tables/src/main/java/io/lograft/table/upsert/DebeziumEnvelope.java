@@ -58,7 +58,8 @@ public record DebeziumEnvelope(
                 operation,
                 fieldsOf(struct.fields().get(names.indexOf("source")).shape(), fields.get("source")),
                 fields.containsKey("before"),
-                new DecodedTableRow(rowShape, fields.getOrDefault("after", mayLackDocument ? NO_DOCUMENT : null)),
+                new DecodedTableRow(
+                        rowShape, fields.getOrDefault("after", mayLackDocument ? NO_DOCUMENT : null), null, ""),
                 timeIn(fields)));
     }
 

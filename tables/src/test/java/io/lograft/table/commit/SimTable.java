@@ -156,14 +156,15 @@ final class SimTable {
 
         void begin() {
             Map<Integer, TableSourceTopicState.Log> facts = new HashMap<>();
-            logs.forEach(log ->
-                    facts.put(facts.size(), new TableSourceTopicState.Log(0, log.size(), OffsetGaps.NONE, epoch)));
+            logs.forEach(log -> facts.put(
+                    facts.size(), new TableSourceTopicState.Log(0, log.size(), log.size(), OffsetGaps.NONE, epoch)));
             IcebergCommittedOffsets position = mistake == Mistake.TRUSTS_ITS_OWN_COMMIT && lastSent != null
                     ? lastSent
                     : versions.getLast().position();
             held.clear();
-            cursors.putAll(((TableCommitCore.ReadFrom)
-                            core.begin(position, new TableSourceTopicState(ORIGIN, logs.size(), facts)))
+            cursors.putAll(((TableCommitCore.ReadFrom) core.begin(
+                            position,
+                            new TableSourceTopicState(ORIGIN, logs.size(), facts, TableSourceCompaction.NONE)))
                     .marks());
             if (mistake == Mistake.SEEKS_WITHOUT_THE_EPOCH) {
                 cursors.replaceAll((partition, mark) -> TableSourceOffset.at(mark.offset()));

@@ -15,16 +15,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TableCommitCoreTest {
     private static final TableSourceTopicId ORIGIN = new TableSourceTopicId("c", "t");
     private static final TableSourceOffset MARK = new TableSourceOffset(150, 3);
-    private static final IcebergCommittedOffsets STORED = new IcebergCommittedOffsets(ORIGIN, Map.of(0, MARK), 2);
+    private static final IcebergCommittedOffsets STORED =
+            IcebergCommittedOffsets.ofOneTopic(ORIGIN, Map.of(0, MARK), 2);
 
     private final TableCommitCore core = new TableCommitCore(Optional.empty(), false);
 
     private static TableSourceTopicState.Log from(long start) {
-        return new TableSourceTopicState.Log(start, start + 500, OffsetGaps.NONE, -1);
+        return new TableSourceTopicState.Log(start, start + 500, start + 500, OffsetGaps.NONE, -1);
     }
 
     private static TableSourceTopicState topic(TableSourceTopicId origin, TableSourceTopicState.Log log) {
-        return new TableSourceTopicState(origin, 1, Map.of(0, log));
+        return new TableSourceTopicState(origin, 1, Map.of(0, log), TableSourceCompaction.NONE);
     }
 
     private static TableCommitCore.Start at(TableSourceOffset mark) {
@@ -35,7 +36,7 @@ class TableCommitCoreTest {
     void theStoredFormIsFixed() {
         String text = "{'version':2,'cluster':'c','topic':'t','errorRows':2,'offsets':'150:3 98  0:-1 7:0'}"
                 .replace('\'', '"');
-        IcebergCommittedOffsets position = new IcebergCommittedOffsets(
+        IcebergCommittedOffsets position = IcebergCommittedOffsets.ofOneTopic(
                 ORIGIN,
                 Map.of(
                         0,
@@ -91,7 +92,8 @@ class TableCommitCoreTest {
         IcebergCommittedOffsets empty = IcebergCommittedOffsets.ofNewTable(ORIGIN, IcebergTableKind.APPEND);
 
         assertThat(core.begin(empty, topic(ORIGIN, from(40)))).isEqualTo(at(TableSourceOffset.at(40)));
-        assertThat(core.begin(empty, new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(40)))))
+        assertThat(core.begin(
+                        empty, new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(40)), TableSourceCompaction.NONE)))
                 .isEqualTo(new TableCommitCore.Wait("partition 1 has no leader"));
     }
 
@@ -118,7 +120,8 @@ class TableCommitCoreTest {
 
     @Test
     void deletedRecordsStopTheTableUntilTheGapIsAccepted() {
-        TableSourceTopicState topic = new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(200), 1, from(7)));
+        TableSourceTopicState topic =
+                new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(200), 1, from(7)), TableSourceCompaction.NONE);
         assertThat(((TableCommitCore.Stop) core.begin(STORED, topic)).reason())
                 .contains("offsets 150 to 199 of partition 0, offsets 0 to 6 of partition 1", "--accept-gap");
 
@@ -133,7 +136,7 @@ class TableCommitCoreTest {
     void theJumpAfterARestoreIsNoLoss() {
         long after = 2 * OffsetGaps.STEP;
         TableSourceTopicState.Log log =
-                new TableSourceTopicState.Log(after, after, new OffsetGaps(List.of(100L, after)), 4);
+                new TableSourceTopicState.Log(after, after, after, new OffsetGaps(List.of(100L, after)), 4);
 
         assertThat(core.begin(STORED, topic(ORIGIN, log))).isEqualTo(at(TableSourceOffset.at(after)));
     }
@@ -193,7 +196,7 @@ class TableCommitCoreTest {
         TableSourceTopicState topic = grownAfterAJump(new TableSourceTopicId(cluster, id));
         TableCommitCore adopting = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);
 
-        assertThat(adopting.begin(new IcebergCommittedOffsets(ORIGIN, Map.of(0, MARK, 1, MARK), 0), topic))
+        assertThat(adopting.begin(IcebergCommittedOffsets.ofOneTopic(ORIGIN, Map.of(0, MARK, 1, MARK), 0), topic))
                 .isEqualTo(new TableCommitCore.ReadFrom(
                         Map.of(0, new TableSourceOffset(150, epoch), 1, TableSourceOffset.at(0))));
         assertThat(adopting.end(Optional.of(topic.origin())).orElseThrow().notes())
@@ -207,7 +210,7 @@ class TableCommitCoreTest {
         TableCommitCore adopting = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);
 
         assertThat(adopting.begin(
-                        new IcebergCommittedOffsets(ORIGIN, marks, 0),
+                        IcebergCommittedOffsets.ofOneTopic(ORIGIN, marks, 0),
                         grownAfterAJump(new TableSourceTopicId("standby", "copy"))))
                 .isEqualTo(new TableCommitCore.ReadFrom(marks));
     }
@@ -228,10 +231,10 @@ class TableCommitCoreTest {
                 -1,
                 Optional.empty(),
                 TableCompactionState.NONE);
-        TableSourceTopicState.Log jumped =
-                new TableSourceTopicState.Log(0, after + 5, new OffsetGaps(List.of(100L, after)), uncleanEpoch);
-        TableSourceTopicState topic =
-                new TableSourceTopicState(new TableSourceTopicId(cluster, "t"), 2, Map.of(0, jumped, 1, from(0)));
+        TableSourceTopicState.Log jumped = new TableSourceTopicState.Log(
+                0, after + 5, after + 5, new OffsetGaps(List.of(100L, after)), uncleanEpoch);
+        TableSourceTopicState topic = new TableSourceTopicState(
+                new TableSourceTopicId(cluster, "t"), 2, Map.of(0, jumped, 1, from(0)), TableSourceCompaction.NONE);
 
         TableCommitCore.Start start = new TableCommitCore(Optional.of(Adoption.AUTO), false).begin(stored, topic);
 
@@ -240,8 +243,8 @@ class TableCommitCoreTest {
 
     @Test
     void anAdoptionOfOffsetsWaitsUntilAllPartitionsAreKnown() {
-        TableSourceTopicState copy =
-                new TableSourceTopicState(new TableSourceTopicId("standby", "copy"), 2, Map.of(0, from(0)));
+        TableSourceTopicState copy = new TableSourceTopicState(
+                new TableSourceTopicId("standby", "copy"), 2, Map.of(0, from(0)), TableSourceCompaction.NONE);
 
         assertThat(new TableCommitCore(Optional.of(Adoption.OFFSETS), false).begin(STORED, copy))
                 .isEqualTo(new TableCommitCore.Wait("partition 1 has no leader"));
@@ -250,8 +253,8 @@ class TableCommitCoreTest {
     private static TableSourceTopicState grownAfterAJump(TableSourceTopicId origin) {
         long after = 2 * OffsetGaps.STEP;
         TableSourceTopicState.Log jumped =
-                new TableSourceTopicState.Log(0, after + 5, new OffsetGaps(List.of(100L, after)), -1);
-        return new TableSourceTopicState(origin, 2, Map.of(0, jumped, 1, from(0)));
+                new TableSourceTopicState.Log(0, after + 5, after + 5, new OffsetGaps(List.of(100L, after)), -1);
+        return new TableSourceTopicState(origin, 2, Map.of(0, jumped, 1, from(0)), TableSourceCompaction.NONE);
     }
 
     /** A reversed mirror deletes a topic and copies it again if it has records that the other cluster lacks. */

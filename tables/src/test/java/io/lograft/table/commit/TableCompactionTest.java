@@ -21,7 +21,7 @@ class TableCompactionTest {
         return new TableSourceTopicState(
                 ORIGIN,
                 1,
-                Map.of(0, new TableSourceTopicState.Log(0, 1_000, OffsetGaps.NONE, -1)),
+                Map.of(0, new TableSourceTopicState.Log(0, 1_000, 1_000, OffsetGaps.NONE, -1)),
                 new TableSourceCompaction(
                         (100 + hour) * HOUR_MS,
                         cleanedTo == 0

@@ -50,7 +50,7 @@ class CloudCatalogTest {
     Path directory;
 
     private static CloudTableFileStore storeWith(Optional<String> endpoint, String source) {
-        CloudStoreSettings settings = new CloudStoreSettings(endpoint, Optional.empty(), Optional.of(source))
+        CloudStoreSettings settings = CloudStoreSettings.pathStyle(endpoint, Optional.empty(), Optional.of(source))
                 .withNames(new CloudStoreSettingNames("--to", "--s3-"));
         return new CloudTableFileStore(settings, settings);
     }

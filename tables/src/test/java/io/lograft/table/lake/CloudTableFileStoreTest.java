@@ -43,7 +43,7 @@ final class CloudTableFileStoreTest {
             abfss://lake@acme.dfs.core.windows.net/../a |                        | --to must be
             """)
     void aPathInAzureDoesNotChooseTheHost(String url, String endpoint, String fault) {
-        CloudStoreSettings azure = new CloudStoreSettings(
+        CloudStoreSettings azure = CloudStoreSettings.pathStyle(
                         Optional.ofNullable(endpoint), Optional.empty(), Optional.of("environment"))
                 .withNames(new CloudStoreSettingNames("--to", "--azure-"));
         try (CloudTableFileStore store = new CloudTableFileStore(CloudStoreSettings.NONE, azure)) {

@@ -141,7 +141,7 @@ class IcebergTableGrowthTest {
             marks.put(partition, new TableSourceOffset(offset, partition % 3));
         }
         TableCommitOffsets commit =
-                new TableCommitOffsets(from, new IcebergCommittedOffsets(TestLake.ORIGIN, marks, 0), List.of());
+                new TableCommitOffsets(from, IcebergCommittedOffsets.ofOneTopic(TestLake.ORIGIN, marks, 0), List.of());
         assertThat(table.append(commit, writer.finish(), now)).isTrue();
     }
 

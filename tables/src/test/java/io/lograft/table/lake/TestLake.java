@@ -102,7 +102,9 @@ public class TestLake implements TableFileStore {
 
     public static TableCommitOffsets commitOf(IcebergCommittedOffsets from, long end) {
         return new TableCommitOffsets(
-                from, new IcebergCommittedOffsets(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0), List.of());
+                from,
+                IcebergCommittedOffsets.ofOneTopic(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0),
+                List.of());
     }
 
     public List<DataFile> dataFiles() throws IOException {

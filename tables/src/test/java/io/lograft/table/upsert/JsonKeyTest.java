@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The parts of a key that are JSON text, such as its undeclared properties. */
 class JsonKeyTest {
     private static RowKey keyOf(String json) throws IOException {
-        return RowKey.of(new DecodedTableRow(TableValueType.JSON, json.replace('\'', '"')));
+        return RowKey.of(new DecodedTableRow(TableValueType.JSON, json.replace('\'', '"'), null, ""));
     }
 
     @Test

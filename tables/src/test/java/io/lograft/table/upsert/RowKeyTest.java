@@ -23,12 +23,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class RowKeyTest {
     private static final TableValueType DECIMAL = new TableValueType.Scalar(Types.DecimalType.of(38, 2));
-    private static final TableValueType TEXTS = new TableValueType.Struct(List.of(
-            new TableValueType.Field("b", TableValueType.STRING),
-            new TableValueType.Field("a", TableValueType.STRING)));
+    private static final TableValueType TEXTS = new TableValueType.Struct(
+            List.of(
+                    TableValueType.Field.of("b", TableValueType.STRING),
+                    TableValueType.Field.of("a", TableValueType.STRING)),
+            false,
+            "");
 
     private static RowKey keyOf(TableValueType shape, Object value) throws InvalidRecordException {
-        return RowKey.of(new DecodedTableRow(shape, value));
+        return RowKey.of(new DecodedTableRow(shape, value, null, ""));
     }
 
     /** Tables store these bytes. With others, each key would get a second row. */

@@ -19,7 +19,7 @@ record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, UserAclQuotaChangeSer
         implements MirrorTargetAccessControl {
     @Override
     public boolean isSuperUser(String user) {
-        return authorizer.acls().isSuperUser(new CallerIdentity(user, CallerIdentity.Proof.CERTIFICATE, ""));
+        return authorizer.acls().isSuperUser(CallerIdentity.withoutExpiry(user, CallerIdentity.Proof.CERTIFICATE, ""));
     }
 
     @Override
@@ -29,7 +29,8 @@ record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, UserAclQuotaChangeSer
 
     @Override
     public CompletableFuture<MetadataCommandReply> submit(MirrorChange.CopyAccess copy) {
-        CallerIdentity mirror = new CallerIdentity("mirror " + copy.mirror(), CallerIdentity.Proof.BROKER, "");
+        CallerIdentity mirror =
+                CallerIdentity.withoutExpiry("mirror " + copy.mirror(), CallerIdentity.Proof.BROKER, "");
         return changes.submitAudited(authorizer, mirror, copy.change(), new MetadataCommand.AlterMirror(copy));
     }
 }

@@ -107,7 +107,8 @@ final class FindingsMonitor {
         }
         long wallMs = clock.wallMs();
         ClusterHealth health = ClusterHealth.of(gatherer.withMetadata(ofBrokers));
-        List<Finding> problems = ClusterFindings.of(new HealthSnapshot(Instant.ofEpochMilli(wallMs), health, List.of()))
+        List<Finding> problems = ClusterFindings.of(
+                        HealthSnapshot.basic(Instant.ofEpochMilli(wallMs), health, List.of()))
                 .problems();
         for (String text : history.update(problems, wallMs)) {
             eventLog.add(

@@ -38,7 +38,7 @@ public record OffsetBackupCollector(
                     .map(GroupOverview.Pending::transaction)
                     .forEach(one -> pending.add(new PendingTransaction(one.producerId(), one.number())));
             group.offsets()
-                    .forEach((partition, committed) -> offsets.add(new BackedUpGroupOffset(
+                    .forEach((partition, committed) -> offsets.add(BackedUpGroupOffset.atOffset(
                             group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
         }
         return new GroupOffsetsForBackup(
@@ -60,7 +60,8 @@ public record OffsetBackupCollector(
                             start.queue(), start.partition(), start.offset(), start.deadLetterEpoch())
                     .with(unfinishedOf(start, now)));
         }
-        return new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets);
+        return new GroupOffsetsForBackup(
+                BackupObjectKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, Set.of());
     }
 
     /**

@@ -9,6 +9,7 @@ import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.OffsetCommitTransactionId;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
@@ -16,6 +17,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RestoreStep;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,11 @@ final class OffsetBackupCollectorTest {
     }
 
     private long saved(int lastEpoch) {
-        var shard = new Snapshot<>(0, 0, List.of(new QueueStateShard.Start("jobs", ORDERS, 12, lastEpoch)));
+        var shard = new Snapshot<>(
+                0,
+                0,
+                List.of(new QueueStateShard.Start(
+                        "jobs", ORDERS, UnfinishedQueueRecords.allFrom(12), OptionalInt.empty(), lastEpoch)));
         return collector.ofQueues(shard).offsets().getFirst().offset();
     }
 

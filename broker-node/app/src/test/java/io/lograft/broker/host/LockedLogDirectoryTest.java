@@ -22,18 +22,18 @@ class LockedLogDirectoryTest {
     @Test
     void knowsItsIdentityAgain() throws IOException {
         try (LockedLogDirectory storage =
-                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
+                LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES))) {
             assertThat(storage.startupState().isNew()).isTrue();
             storage.record("cluster", 7);
         }
         try (LockedLogDirectory storage =
-                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
+                LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES))) {
             assertThat(storage.startupState().isNew()).isFalse();
             assertThat(storage.startupState().brokerEpoch()).isEqualTo(7);
             assertThat(storage.clusterId()).isEqualTo("cluster");
         }
-        assertThatThrownBy(() ->
-                        LockedLogDirectory.open(new BrokerId(4), new FileSystemLogDirectory(directory, OPEN_FILES)))
+        assertThatThrownBy(() -> LockedLogDirectory.open(
+                        new BrokerId(4), FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES)))
                 .hasMessageContaining("belongs to broker 3");
     }
 
@@ -41,7 +41,7 @@ class LockedLogDirectoryTest {
     @Test
     void aStartWithOlderMetadataDoesNotLowerItsEpoch() throws IOException {
         try (LockedLogDirectory storage =
-                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
+                LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES))) {
             storage.recordUnfenced("cluster", 15);
             storage.record("cluster", 12);
 
@@ -54,16 +54,17 @@ class LockedLogDirectoryTest {
     @Test
     void partitionsWithoutAnIdentityAreNotTakenForANewDirectory() throws IOException {
         try (LockedLogDirectory storage =
-                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
+                LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES))) {
             storage.record("cluster", 7);
         }
         Files.createDirectory(directory.resolve("orders-0"));
         Files.delete(directory.resolve("meta.properties"));
-        assertThatThrownBy(() -> LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES)))
+        assertThatThrownBy(() ->
+                        LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(directory + " holds partitions, but no meta.properties");
         Files.delete(directory.resolve("orders-0"));
-        LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))
+        LockedLogDirectory.open(BROKER, FileSystemLogDirectory.withOwnTimer(directory, OPEN_FILES))
                 .close();
     }
 }

@@ -12,8 +12,11 @@ import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -23,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +63,7 @@ final class LogDirectoryAdminHandlerTest {
         EventLoop loop = loops.all().get(0);
         LocalReplicaRegistry registry = new LocalReplicaRegistry();
         DiskSpaceBudget diskBudget = new DiskSpaceBudget();
-        ReplicaDependencies dependencies = new ReplicaDependencies(
+        ReplicaDependencies dependencies = withoutTransactions(
                 new ReplicationServer(() -> "cluster", registry),
                 new FollowerToLeaderStreams(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                 new UnansweredProposals(reason -> {}),
@@ -102,5 +106,25 @@ final class LogDirectoryAdminHandlerTest {
         assertThatThrownBy(() -> admin.directories().get(10, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(RejectedExecutionException.class);
+    }
+
+    /** Creates the dependencies for replicas without transactions. */
+    private static ReplicaDependencies withoutTransactions(
+            ReplicationServer followers,
+            FollowerToLeaderStreams leaders,
+            ReplicaControllerPort proposals,
+            Executor flushThreads,
+            ReplicaDependencies.StorageFailures failures,
+            DiskSpaceBudget diskBudget,
+            BrokerMetrics metrics) {
+        return new ReplicaDependencies(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new TransactionCoordinatorPort());
     }
 }

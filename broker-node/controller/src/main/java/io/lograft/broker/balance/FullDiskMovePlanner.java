@@ -64,7 +64,7 @@ final class FullDiskMovePlanner {
             }
         }
         staying.forEach((partition, cause) ->
-                layout.markBlocked(partition, new MoveBlockedReason(MoveReason.FULL_DISK, broker, cause)));
+                layout.markBlocked(partition, MoveBlockedReason.untilUnknown(MoveReason.FULL_DISK, broker, cause)));
     }
 
     /**

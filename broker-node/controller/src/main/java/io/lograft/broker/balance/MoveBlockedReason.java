@@ -47,8 +47,9 @@ public record MoveBlockedReason(MoveReason need, BrokerId broker, Cause cause, l
         }
     }
 
-    MoveBlockedReason(MoveReason need, PlannedBroker broker, Cause cause) {
-        this(need, broker.id(), cause, 0);
+    /** Creates a reason whose end is not known. */
+    static MoveBlockedReason untilUnknown(MoveReason need, PlannedBroker broker, Cause cause) {
+        return new MoveBlockedReason(need, broker.id(), cause, 0);
     }
 
     /** Returns true if a replica is missing or must leave, and only an operator can unblock the move. */

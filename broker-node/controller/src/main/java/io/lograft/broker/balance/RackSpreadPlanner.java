@@ -47,7 +47,8 @@ final class RackSpreadPlanner {
                 ? Optional.of(MoveBlockedReason.Cause.PINNED)
                 : MoveDestinationChooser.move(
                         layout, partition, new MoveDestinationChooser.Search(from, reason, isBetter), List.of(from));
-        cause.ifPresent(found -> layout.markBlocked(partition, new MoveBlockedReason(MoveReason.RACKS, from, found)));
+        cause.ifPresent(
+                found -> layout.markBlocked(partition, MoveBlockedReason.untilUnknown(MoveReason.RACKS, from, found)));
         return cause.isEmpty();
     }
 }

@@ -67,7 +67,8 @@ final class ReplicaReplacementPlanner {
                                     () -> leaving.put(broker, need)));
         }
         leaving.forEach((broker, need) -> replace(partition, broker, need, List.copyOf(leaving.keySet()))
-                .ifPresent(cause -> layout.markBlocked(partition, new MoveBlockedReason(need, broker, cause))));
+                .ifPresent(
+                        cause -> layout.markBlocked(partition, MoveBlockedReason.untilUnknown(need, broker, cause))));
         followThrottle(partition);
     }
 
@@ -137,14 +138,14 @@ final class ReplicaReplacementPlanner {
         boolean isOperatorsMove = partition.isMoving() && !isOwnMove(partition);
         if (replica.origin() == Origin.ADDED) {
             return isOperatorsMove && !isLeftByRetiring(partition)
-                    ? Optional.of(new MoveBlockedReason(need, broker, Cause.OPERATORS_MOVE))
+                    ? Optional.of(MoveBlockedReason.untilUnknown(need, broker, Cause.OPERATORS_MOVE))
                     : Optional.empty();
         }
         if (need == MoveReason.DECOMMISSION) {
             return Optional.empty();
         }
         if (!layout.settings().mode().heals()) {
-            return Optional.of(new MoveBlockedReason(need, broker, Cause.MODE));
+            return Optional.of(MoveBlockedReason.untilUnknown(need, broker, Cause.MODE));
         }
         long deadAtMs = need == MoveReason.DEAD_BROKER
                 ? input.deadAtMs(broker.image())
@@ -157,13 +158,13 @@ final class ReplicaReplacementPlanner {
             return Optional.of(new MoveBlockedReason(need, broker.id(), Cause.LISTENING, input.gracePeriodEndMs()));
         }
         if (isOperatorsMove) {
-            return Optional.of(new MoveBlockedReason(need, broker, Cause.OPERATORS_MOVE));
+            return Optional.of(MoveBlockedReason.untilUnknown(need, broker, Cause.OPERATORS_MOVE));
         }
         if (partition.topic().isBelowMinimum(partition.image())) {
             return Optional.empty();
         }
         if (isOutage) {
-            return Optional.of(new MoveBlockedReason(need, broker, Cause.OUTAGE));
+            return Optional.of(MoveBlockedReason.untilUnknown(need, broker, Cause.OUTAGE));
         }
         return input.nowMs() < input.recoveringUntilMs()
                 ? Optional.of(new MoveBlockedReason(need, broker.id(), Cause.NOT_DEAD_YET, input.recoveringUntilMs()))

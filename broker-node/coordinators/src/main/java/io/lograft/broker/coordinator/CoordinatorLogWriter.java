@@ -2,6 +2,7 @@ package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.model.ErrorCode;
@@ -9,6 +10,7 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -166,6 +168,9 @@ final class CoordinatorLogWriter {
                 System.nanoTime(),
                 COMMIT_TIMEOUT_MS,
                 leaderEpoch,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                null,
                 (outcome, timeMs) -> loop.execute(() -> ended(batchGeneration, batch, outcome)),
                 () -> {});
         if (!partition.produce(work)) {

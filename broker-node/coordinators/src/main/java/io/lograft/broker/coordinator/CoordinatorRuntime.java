@@ -222,10 +222,10 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
 
     private Flow flowOf(Class<?> type) {
         return switch (kind.topic()) {
-            case OFFSETS -> new Flow(Problem.GROUPS_FAILING, type.getSimpleName() + " requests of groups");
+            case OFFSETS -> Flow.withoutOffset(Problem.GROUPS_FAILING, type.getSimpleName() + " requests of groups");
             case TRANSACTIONS ->
-                new Flow(Problem.TRANSACTIONS_FAILING, type.getSimpleName() + " requests of transactions");
-            default -> new Flow(Problem.QUEUES_FAILING, "requests for the state of queues");
+                Flow.withoutOffset(Problem.TRANSACTIONS_FAILING, type.getSimpleName() + " requests of transactions");
+            default -> Flow.withoutOffset(Problem.QUEUES_FAILING, "requests for the state of queues");
         };
     }
 

@@ -22,14 +22,6 @@ public record CommittedOffset(
     /** In a commit, it is stored as {@link #MIRRORED}, but is ignored if the group has an offset that is not a mirror's. */
     public static final int MIRRORED_UNLESS_OWN = -3;
 
-    public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
-        this(offset, leaderEpoch, metadata, committedAtMs, retentionMs, -1);
-    }
-
-    public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs) {
-        this(offset, leaderEpoch, metadata, committedAtMs, 0);
-    }
-
     /** Returns the leader epoch as clients see it. */
     public int shownLeaderEpoch() {
         return leaderEpoch == MIRRORED ? -1 : leaderEpoch;

@@ -37,8 +37,8 @@ public record GroupCoordinatorSettings(
     private static final int CONSUMER_HEARTBEAT_MS = 3_000;
 
     /** The settings of an unconfigured broker. */
-    public static final GroupCoordinatorSettings DEFAULT =
-            new GroupCoordinatorSettings(1_000, 1_800_000, 10_000, 60_000, 50, 1_000, 4_096, 7L * 24 * 3_600_000);
+    public static final GroupCoordinatorSettings DEFAULT = GroupCoordinatorSettings.withDefaults(
+            1_000, 1_800_000, 10_000, 60_000, 50, 1_000, 4_096, 7L * 24 * 3_600_000);
 
     public GroupCoordinatorSettings {
         generationBytesMax = Math.clamp(generationBytesMax, GENERATION_BYTES_LEAST, GENERATION_BYTES_MOST);
@@ -46,7 +46,7 @@ public record GroupCoordinatorSettings(
     }
 
     /** Uses the defaults for the other settings. */
-    public GroupCoordinatorSettings(
+    public static GroupCoordinatorSettings withDefaults(
             int sessionMsMin,
             int sessionMsMax,
             int sessionMsDefault,
@@ -55,7 +55,7 @@ public record GroupCoordinatorSettings(
             int membersMax,
             int offsetMetadataBytesMax,
             long offsetsRetentionMs) {
-        this(
+        return new GroupCoordinatorSettings(
                 sessionMsMin,
                 sessionMsMax,
                 sessionMsDefault,

@@ -88,10 +88,5 @@ public interface GroupCoordinatorTopicView {
     }
 
     /** A topic that exists. {@code incarnation} rises whenever it is restored or renamed. */
-    record Topic(TopicId id, String name, int partitionCount, int incarnation) {
-        /** A topic that was never restored or renamed. */
-        public Topic(TopicId id, String name, int partitionCount) {
-            this(id, name, partitionCount, 0);
-        }
-    }
+    record Topic(TopicId id, String name, int partitionCount, int incarnation) {}
 }

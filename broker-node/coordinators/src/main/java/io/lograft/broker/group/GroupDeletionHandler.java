@@ -72,8 +72,8 @@ final class GroupDeletionHandler {
                 partition ->
                         !refusals.containsKey(partition) && request.partitions().contains(partition)));
         return new GroupReply.Committed(request.partitions().stream()
-                .map(partition ->
-                        refusals.getOrDefault(partition, new GroupReply.CommitResult(partition, ErrorCode.NONE, "")))
+                .map(partition -> refusals.getOrDefault(
+                        partition, new GroupReply.CommitResult(partition, ErrorCode.NONE, "", Optional.empty())))
                 .toList());
     }
 

@@ -11,13 +11,9 @@ import java.util.List;
  * @param reader the principal whose ACLs restrict which topics the pattern matches; empty for no restriction
  */
 public record GroupMemberSubscription(String assignor, List<String> topics, String pattern, String reader) {
-    public static final GroupMemberSubscription NONE = new GroupMemberSubscription("", List.of(), "");
+    public static final GroupMemberSubscription NONE = new GroupMemberSubscription("", List.of(), "", "");
 
     public GroupMemberSubscription {
         topics = topics.stream().distinct().sorted().toList();
-    }
-
-    public GroupMemberSubscription(String assignor, List<String> topics, String pattern) {
-        this(assignor, topics, pattern, "");
     }
 }

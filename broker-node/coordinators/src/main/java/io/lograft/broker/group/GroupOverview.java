@@ -21,18 +21,6 @@ public record GroupOverview(
         pending = List.copyOf(pending);
     }
 
-    /** Creates an overview without pending offsets. */
-    public GroupOverview(
-            String groupId,
-            GroupKind kind,
-            String state,
-            String protocolType,
-            int generation,
-            String protocolName,
-            List<Member> members) {
-        this(groupId, kind, state, protocolType, generation, protocolName, members, List.of());
-    }
-
     GroupOverview with(List<Pending> transactions) {
         return new GroupOverview(groupId, kind, state, protocolType, generation, protocolName, members, transactions);
     }

@@ -102,7 +102,7 @@ final class GroupProtocolConverter {
         return new ConsumerMemberState(
                 member.identity(),
                 member.timeouts(),
-                new GroupMemberSubscription("", List.copyOf(offer.topics()), ""),
+                new GroupMemberSubscription("", List.copyOf(offer.topics()), "", ""),
                 generation.generationId(),
                 member.joinedAtMs(),
                 new CurrentAssignment(
@@ -159,7 +159,8 @@ final class GroupProtocolConverter {
                         members.stream()
                                 .map(member -> downgraded(member, context.topics()))
                                 .toList(),
-                        context.wallMs())
+                        context.wallMs(),
+                        0)
                 .shrunkTo(bytesMax);
         if (generation.sizeBytes() > bytesMax) {
             return Optional.empty();

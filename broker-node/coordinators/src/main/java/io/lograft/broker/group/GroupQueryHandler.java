@@ -34,7 +34,7 @@ final class GroupQueryHandler {
         Group group = groups.get(groupId);
         GroupOverview overview = group != null
                 ? group.describe()
-                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of(), List.of());
         return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
     }
 
@@ -51,7 +51,8 @@ final class GroupQueryHandler {
                 pending.partitions(fetch.groupId()).stream()
                         .filter(partition -> DelayedOffsetRequests.concerns(fetch, partition))
                         .filter(partition -> topics.restorableEnd(partition).isEmpty())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                Map.of());
     }
 
     Collection<GroupOverview> list() {

@@ -91,17 +91,6 @@ public sealed interface GroupRecord {
             members = List.copyOf(members);
         }
 
-        /** A generation whose topics are not known. */
-        public ClassicGeneration(
-                String protocolType,
-                int generationId,
-                String protocolName,
-                String leaderId,
-                List<ClassicMemberState> members,
-                long writtenAtMs) {
-            this(protocolType, generationId, protocolName, leaderId, members, writtenAtMs, 0);
-        }
-
         /** Counts only the bytes that members sent; the rest is short. */
         public long sizeBytes() {
             return members.stream()
@@ -144,15 +133,6 @@ public sealed interface GroupRecord {
             protocols = List.copyOf(protocols);
         }
 
-        public ClassicMemberState(
-                GroupMemberIdentity identity,
-                GroupMemberTimeouts timeouts,
-                List<GroupRequest.Protocol> protocols,
-                OpaqueBytes assignment,
-                long joinedAtMs) {
-            this(identity, timeouts, protocols, assignment, joinedAtMs, 0);
-        }
-
         private ClassicMemberState offeringOnly(String protocolName) {
             return new ClassicMemberState(
                     identity,
@@ -183,18 +163,6 @@ public sealed interface GroupRecord {
             List<GroupRequest.Protocol> classicProtocols) {
         public ConsumerMemberState {
             classicProtocols = List.copyOf(classicProtocols);
-        }
-
-        /** A member of the consumer protocol. */
-        public ConsumerMemberState(
-                GroupMemberIdentity identity,
-                GroupMemberTimeouts timeouts,
-                GroupMemberSubscription subscription,
-                int memberEpoch,
-                long joinedAtMs,
-                CurrentAssignment holdings,
-                boolean isAway) {
-            this(identity, timeouts, subscription, memberEpoch, joinedAtMs, holdings, isAway, List.of());
         }
 
         public boolean isClassic() {

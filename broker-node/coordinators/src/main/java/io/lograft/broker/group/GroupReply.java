@@ -87,11 +87,7 @@ public sealed interface GroupReply {
     }
 
     /** The outcome for one offset; {@link ErrorCode#NONE}: it is committed, or deleted. */
-    record CommitResult(PartitionId partition, ErrorCode code, String message, Optional<GroupErrorReason> reason) {
-        public CommitResult(PartitionId partition, ErrorCode code, String message) {
-            this(partition, code, message, Optional.empty());
-        }
-    }
+    record CommitResult(PartitionId partition, ErrorCode code, String message, Optional<GroupErrorReason> reason) {}
 
     /**
      * The response to FetchOffsets and FetchStableOffsets.
@@ -108,14 +104,6 @@ public sealed interface GroupReply {
         public Offsets {
             unstable = Set.copyOf(unstable);
             firstRecords = Collections.unmodifiableMap(new TreeMap<>(firstRecords));
-        }
-
-        public Offsets(SortedMap<PartitionId, CommittedOffset> offsets, Set<PartitionId> unstable) {
-            this(offsets, unstable, Map.of());
-        }
-
-        public Offsets(SortedMap<PartitionId, CommittedOffset> offsets) {
-            this(offsets, Set.of());
         }
     }
 

@@ -26,15 +26,6 @@ public sealed interface GroupRequest {
         public Join {
             protocols = List.copyOf(protocols);
         }
-
-        public Join(
-                String groupId,
-                GroupMemberIdentity identity,
-                GroupMemberTimeouts timeouts,
-                String protocolType,
-                List<Protocol> protocols) {
-            this(groupId, identity, timeouts, protocolType, protocols, "");
-        }
     }
 
     /** An assignment strategy that a classic member supports. Members list them in order of preference. */
@@ -113,18 +104,6 @@ public sealed interface GroupRequest {
             owned = Set.copyOf(owned);
             unchanged = Set.copyOf(unchanged);
         }
-
-        /** A heartbeat that leaves nothing out. */
-        public ConsumerHeartbeat(
-                String groupId,
-                GroupMemberIdentity identity,
-                int memberEpoch,
-                GroupMemberTimeouts timeouts,
-                GroupMemberSubscription subscription,
-                Set<PartitionId> owned,
-                long maxWaitMs) {
-            this(groupId, identity, memberEpoch, timeouts, subscription, owned, maxWaitMs, Set.of());
-        }
     }
 
     /** Commits offsets. A client that is not a member passes {@link MemberRef#OUTSIDER}. */
@@ -132,10 +111,6 @@ public sealed interface GroupRequest {
             implements GroupRequest {
         public CommitOffsets {
             offsets = List.copyOf(offsets);
-        }
-
-        public CommitOffsets(String groupId, MemberRef member, List<OffsetCommit> offsets) {
-            this(groupId, member, offsets, CommitRules.NATIVE);
         }
     }
 
@@ -176,11 +151,7 @@ public sealed interface GroupRequest {
             implements GroupRequest {}
 
     /** All offsets that the group has committed. Waits briefly for those that are pending in a transaction. */
-    record FetchOffsets(String groupId, MemberRef member) implements GroupRequest {
-        public FetchOffsets(String groupId) {
-            this(groupId, MemberRef.OUTSIDER);
-        }
-    }
+    record FetchOffsets(String groupId, MemberRef member) implements GroupRequest {}
 
     /**
      * Fetches a group's committed offsets, for a consumer that must not start from an offset that an open transaction
@@ -192,10 +163,6 @@ public sealed interface GroupRequest {
     record FetchStableOffsets(String groupId, Set<PartitionId> partitions, MemberRef member) implements GroupRequest {
         public FetchStableOffsets {
             partitions = Set.copyOf(partitions);
-        }
-
-        public FetchStableOffsets(String groupId, Set<PartitionId> partitions) {
-            this(groupId, partitions, MemberRef.OUTSIDER);
         }
     }
 

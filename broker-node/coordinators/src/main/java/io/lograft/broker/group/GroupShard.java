@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -238,8 +239,8 @@ public final class GroupShard {
                 context.reply(
                         requestId,
                         refusalToFetch(fetch.groupId(), fetch.member())
-                                .orElseGet(
-                                        () -> new GroupReply.Offsets(views.visibleOffsets(fetch.groupId(), topics))));
+                                .orElseGet(() -> new GroupReply.Offsets(
+                                        views.visibleOffsets(fetch.groupId(), topics), Set.of(), Map.of())));
             case GroupRequest.FetchStableOffsets fetch ->
                 context.reply(
                         requestId,

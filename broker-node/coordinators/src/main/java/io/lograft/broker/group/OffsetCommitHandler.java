@@ -134,7 +134,8 @@ final class OffsetCommitHandler {
                     .map(wording);
             results.add(refusal.map(why ->
                             new GroupReply.CommitResult(offset.partition(), why.code(), why.message(), why.reason()))
-                    .orElseGet(() -> new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "")));
+                    .orElseGet(() ->
+                            new GroupReply.CommitResult(offset.partition(), ErrorCode.NONE, "", Optional.empty())));
             if (refusal.isEmpty()) {
                 accepted.accept(offset);
             }

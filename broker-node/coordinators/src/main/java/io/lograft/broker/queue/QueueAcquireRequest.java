@@ -16,10 +16,4 @@ public record QueueAcquireRequest(
         int bytesMax,
         boolean isStrict,
         long waitMs,
-        WorkerIsolation workerIsolation) {
-
-    public QueueAcquireRequest(
-            List<PartitionId> partitions, int recordsMax, int bytesMax, boolean isStrict, long waitMs) {
-        this(partitions, recordsMax, bytesMax, isStrict, waitMs, WorkerIsolation.UNKNOWN);
-    }
-}
+        WorkerIsolation workerIsolation) {}

@@ -27,18 +27,8 @@ public record QueueAcquireResult(
         int leaseMs,
         boolean wantsIdleWorker) {
 
-    public QueueAcquireResult(
-            PartitionId partition,
-            ErrorCode error,
-            String message,
-            List<ByteBuffer> batches,
-            List<QueueLeasedRange> ranges,
-            int leaseMs) {
-        this(partition, new Failure(error, message), batches, ranges, leaseMs, false);
-    }
-
     public static QueueAcquireResult refused(PartitionId partition, ErrorCode error, String message) {
-        return new QueueAcquireResult(partition, error, message, List.of(), List.of(), 0);
+        return new QueueAcquireResult(partition, new Failure(error, message), List.of(), List.of(), 0, false);
     }
 
     public static QueueAcquireResult refused(PartitionId partition, Failure failure) {

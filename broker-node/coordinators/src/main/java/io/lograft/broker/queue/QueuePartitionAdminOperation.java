@@ -41,12 +41,9 @@ public sealed interface QueuePartitionAdminOperation {
             WAY_BACK
         }
 
-        public Reset(UnfinishedQueueRecords unfinished) {
-            this(unfinished, Cause.OPERATOR);
-        }
-
-        public Reset(long offset) {
-            this(UnfinishedQueueRecords.allFrom(offset));
+        /** Creates an operator's reset, after which all records from the offset on are unfinished. */
+        public static Reset toOffset(long offset) {
+            return new Reset(UnfinishedQueueRecords.allFrom(offset), Cause.OPERATOR);
         }
 
         public long offset() {

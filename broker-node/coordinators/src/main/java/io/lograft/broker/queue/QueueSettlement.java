@@ -22,8 +22,4 @@ public record QueueSettlement(long first, long last, Kind kind, long pauseMs, St
         /** The worker has not begun the record, so no attempt is counted. */
         UNTRIED
     }
-
-    public QueueSettlement(long first, long last, Kind kind) {
-        this(first, last, kind, BY_POLICY, "");
-    }
 }

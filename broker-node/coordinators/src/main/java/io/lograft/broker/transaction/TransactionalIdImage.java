@@ -58,10 +58,6 @@ public record TransactionalIdImage(
                     ? Collections.emptySortedMap()
                     : Collections.unmodifiableSortedMap(new TreeMap<>(restoredEpochs));
         }
-
-        public Open(long startedAtMs, List<TransactionParticipant> participants) {
-            this(startedAtMs, participants, Collections.emptySortedMap());
-        }
     }
 
     /**
@@ -124,7 +120,7 @@ public record TransactionalIdImage(
 
     /** Adds participants to the open transaction, or begins the next one with them. */
     TransactionalIdImage adding(Collection<TransactionParticipant> added, long wallMs, TopicIncarnationLookup topics) {
-        Open before = open.orElseGet(() -> new Open(wallMs, List.of()));
+        Open before = open.orElseGet(() -> new Open(wallMs, List.of(), Collections.emptySortedMap()));
         Set<TransactionParticipant> all = new LinkedHashSet<>(before.participants());
         all.addAll(added);
         Open grown = new Open(before.startedAtMs(), List.copyOf(all), topics.joining(before, added));

@@ -159,7 +159,7 @@ final class DeferredActionsTest {
 
         @Override
         public ReplicaReadBounds view() {
-            return new ReplicaReadBounds(true, 0, 0, 0);
+            return ReplicaReadBounds.leaderOnly(true, 0, 0, 0);
         }
 
         @Override

@@ -234,7 +234,7 @@ public final class SimShardPartition<R> implements CoordinatorLogAccess {
 
     @Override
     public ReplicaReadBounds view() {
-        return new ReplicaReadBounds(hasLeader, leaderEpoch, highWatermark, 0);
+        return ReplicaReadBounds.leaderOnly(hasLeader, leaderEpoch, highWatermark, 0);
     }
 
     @Override

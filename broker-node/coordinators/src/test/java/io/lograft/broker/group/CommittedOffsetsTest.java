@@ -18,7 +18,9 @@ class CommittedOffsetsTest {
 
     private static Offset committed(String group, TopicId topic, int partition, long offset, long atMs) {
         return new Offset(
-                group, new PartitionId(topic, partition), Optional.of(new CommittedOffset(offset, 3, "text", atMs)));
+                group,
+                new PartitionId(topic, partition),
+                Optional.of(new CommittedOffset(offset, 3, "text", atMs, 0, -1)));
     }
 
     private static Offset removed(String group, TopicId topic, int partition) {
@@ -32,8 +34,8 @@ class CommittedOffsetsTest {
         offsets.replay(committed("b", ORDERS, 0, 7, 1), Long.MIN_VALUE);
         offsets.replay(committed("a", ORDERS, 0, 4, 2), Long.MIN_VALUE);
         assertThat(offsets.of("a"))
-                .containsEntry(new PartitionId(ORDERS, 0), new CommittedOffset(4, 3, "text", 2))
-                .containsEntry(new PartitionId(ORDERS, 1), new CommittedOffset(6, 3, "text", 1))
+                .containsEntry(new PartitionId(ORDERS, 0), new CommittedOffset(4, 3, "text", 2, 0, -1))
+                .containsEntry(new PartitionId(ORDERS, 1), new CommittedOffset(6, 3, "text", 1, 0, -1))
                 .hasSize(2);
         assertThat(offsets.groups()).containsExactly("a", "b");
         assertThat(offsets.of("c")).isEmpty();
@@ -98,7 +100,7 @@ class CommittedOffsetsTest {
         assertThat(offsets.removalOfDeleted(topics)).isEmpty();
         assertThat(offsets.lowerOffsetsOfDeletedTopics(topics))
                 .containsExactly(new Offset(
-                        "b", new PartitionId(RETURNS, 0), Optional.of(new CommittedOffset(5, -1, "text", 100))));
+                        "b", new PartitionId(RETURNS, 0), Optional.of(new CommittedOffset(5, -1, "text", 100, 0, -1))));
     }
 
     private record WithoutReturns(OptionalLong uploadedEnd) implements GroupCoordinatorTopicView {

@@ -31,7 +31,7 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
 
     private long nowMs;
     private long requestId;
-    private Topic topic = new Topic(new TopicId(1, 0), "orders", 1);
+    private Topic topic = new Topic(new TopicId(1, 0), "orders", 1, 0);
     private final GroupShard shard =
             new GroupShard(SETTINGS, GroupShardGrowthTest::create, this, name -> name + requestId);
 
@@ -69,7 +69,7 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
     }
 
     private void age(int step) {
-        topic = new Topic(new TopicId(1, step), "orders", 1);
+        topic = new Topic(new TopicId(1, step), "orders", 1, 0);
         run(effects -> shard.topicsChanged(this, clocks(), effects));
         var member = new GroupMemberIdentity("member-" + step, "instance-" + step, "client", "host");
         for (String group : List.of("lasting", "guest-" + step)) {
@@ -78,14 +78,22 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
             send(new GroupRequest.CommitInTransaction(commit(group), transaction));
             send(new GroupRequest.EndTransaction(group, transaction, true));
             send(new GroupRequest.ConsumerHeartbeat(
-                    group, member, 0, TIMEOUTS, new GroupMemberSubscription("", List.of("orders"), ""), Set.of(), 0));
+                    group,
+                    member,
+                    0,
+                    TIMEOUTS,
+                    new GroupMemberSubscription("", List.of("orders"), "", ""),
+                    Set.of(),
+                    0,
+                    Set.of()));
         }
         send(new GroupRequest.Join(
                 "classic-" + step,
                 new GroupMemberIdentity("", "instance-" + step, "client", "host"),
                 TIMEOUTS,
                 "consumer",
-                List.of(new GroupRequest.Protocol("range", OpaqueBytes.EMPTY))));
+                List.of(new GroupRequest.Protocol("range", OpaqueBytes.EMPTY)),
+                ""));
         send(new GroupRequest.ChangeShareGroup("queue", GroupRequest.ChangeShareGroup.Step.CREATE));
         send(new GroupRequest.ShareHeartbeat(
                 "queue",
@@ -104,7 +112,8 @@ final class GroupShardGrowthTest implements GroupCoordinatorTopicView {
 
     private GroupRequest.CommitOffsets commit(String group) {
         var offset = new GroupRequest.OffsetCommit(new PartitionId(topic.id(), 0), nowMs, -1, "");
-        return new GroupRequest.CommitOffsets(group, GroupRequest.MemberRef.OUTSIDER, List.of(offset));
+        return new GroupRequest.CommitOffsets(
+                group, GroupRequest.MemberRef.OUTSIDER, List.of(offset), GroupRequest.CommitRules.NATIVE);
     }
 
     private void send(GroupRequest request) {

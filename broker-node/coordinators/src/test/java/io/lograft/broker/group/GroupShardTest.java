@@ -32,7 +32,7 @@ class GroupShardTest {
     private static final TopicId RETURNS = new TopicId(2, 2);
     private static final long RETENTION_MS = 3_600_000;
     private static final GroupCoordinatorSettings SETTINGS =
-            new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
+            GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
     private record Catalog(Set<TopicId> topics, Set<TopicId> restorable) implements GroupCoordinatorTopicView {
@@ -53,7 +53,7 @@ class GroupShardTest {
 
         @Override
         public Optional<Topic> find(String name) {
-            return Optional.of(new Topic(ORDERS, name, 12)).filter(orders -> name.equals("orders"));
+            return Optional.of(new Topic(ORDERS, name, 12, 0)).filter(orders -> name.equals("orders"));
         }
 
         @Override
@@ -128,7 +128,7 @@ class GroupShardTest {
     }
 
     private GroupReply commitFromOutside(String groupId, OffsetCommit... offsets) {
-        return ask(new CommitOffsets(groupId, MemberRef.OUTSIDER, List.of(offsets)));
+        return ask(new CommitOffsets(groupId, MemberRef.OUTSIDER, List.of(offsets), GroupRequest.CommitRules.NATIVE));
     }
 
     private GroupReply heartbeat(String groupId, String memberId, int epoch) {
@@ -137,9 +137,10 @@ class GroupShardTest {
                 new GroupMemberIdentity(memberId, "", "client", "10.0.0.1"),
                 epoch,
                 new GroupMemberTimeouts(10_000, 30_000),
-                new GroupMemberSubscription("", List.of("orders"), ""),
+                new GroupMemberSubscription("", List.of("orders"), "", ""),
                 Set.of(),
-                0));
+                0,
+                Set.of()));
     }
 
     private void join(String groupId, String client) {
@@ -154,7 +155,8 @@ class GroupShardTest {
                         new GroupMemberIdentity("", "", client, "10.0.0.1"),
                         new GroupMemberTimeouts(10_000, 30_000),
                         "consumer",
-                        List.of(new Protocol("range", metadata))),
+                        List.of(new Protocol("range", metadata)),
+                        ""),
                 clocks(),
                 effects);
         assertThat(effects).as("it waits for more members").isEmpty();
@@ -188,7 +190,7 @@ class GroupShardTest {
                 "249",
                 "0");
         assertRefused(ask(new Describe("x".repeat(250))), ErrorCode.INVALID_GROUP_ID, "249", "250");
-        assertThat(ask(new FetchOffsets("x".repeat(249)))).isInstanceOf(GroupReply.Offsets.class);
+        assertThat(ask(new FetchOffsets("x".repeat(249), MemberRef.OUTSIDER))).isInstanceOf(GroupReply.Offsets.class);
     }
 
     // ---- commits and fetches
@@ -197,16 +199,19 @@ class GroupShardTest {
     void aNonMemberMayCommitOffsetsToAGroupWithoutMembers() {
         assertThat(commitFromOutside("g", orders(0, 7), orders(1, 8)))
                 .isEqualTo(new GroupReply.Committed(List.of(
-                        new CommitResult(new PartitionId(ORDERS, 0), ErrorCode.NONE, ""),
-                        new CommitResult(new PartitionId(ORDERS, 1), ErrorCode.NONE, ""))));
-        GroupReply fetched = ask(new FetchOffsets("g"));
+                        new CommitResult(new PartitionId(ORDERS, 0), ErrorCode.NONE, "", Optional.empty()),
+                        new CommitResult(new PartitionId(ORDERS, 1), ErrorCode.NONE, "", Optional.empty()))));
+        GroupReply fetched = ask(new FetchOffsets("g", MemberRef.OUTSIDER));
         assertThat(((GroupReply.Offsets) fetched).offsets())
-                .containsEntry(new PartitionId(ORDERS, 0), new CommittedOffset(7, 5, "text", 1_001_000))
-                .containsEntry(new PartitionId(ORDERS, 1), new CommittedOffset(8, 5, "text", 1_001_000));
+                .containsEntry(new PartitionId(ORDERS, 0), new CommittedOffset(7, 5, "text", 1_001_000, 0, -1))
+                .containsEntry(new PartitionId(ORDERS, 1), new CommittedOffset(8, 5, "text", 1_001_000, 0, -1));
 
         load();
-        assertThat(ask(new FetchOffsets("g"))).as("at another coordinator").isEqualTo(fetched);
-        assertThat(ask(new FetchOffsets("other")).toString()).contains("offsets={}");
+        assertThat(ask(new FetchOffsets("g", MemberRef.OUTSIDER)))
+                .as("at another coordinator")
+                .isEqualTo(fetched);
+        assertThat(ask(new FetchOffsets("other", MemberRef.OUTSIDER)).toString())
+                .contains("offsets={}");
         assertThat(listed()).containsExactly("g consumer Empty");
     }
 
@@ -223,13 +228,15 @@ class GroupShardTest {
     @Test
     void onlyMembersCommitUnderAMemberId() {
         assertRefused(
-                ask(new CommitOffsets("g", new MemberRef("m", "", 1), List.of(orders(0, 7)))),
+                ask(new CommitOffsets(
+                        "g", new MemberRef("m", "", 1), List.of(orders(0, 7)), GroupRequest.CommitRules.NATIVE)),
                 ErrorCode.UNKNOWN_MEMBER,
                 "'g'",
                 "'m'");
         heartbeat("g", "m", ConsumerHeartbeat.JOINING);
         assertRefused(
-                ask(new CommitOffsets("g", new MemberRef("n", "", 1), List.of(orders(0, 7)))),
+                ask(new CommitOffsets(
+                        "g", new MemberRef("n", "", 1), List.of(orders(0, 7)), GroupRequest.CommitRules.NATIVE)),
                 ErrorCode.UNKNOWN_MEMBER);
         assertThat(log).noneMatch(record -> record instanceof GroupRecord.Offset);
     }
@@ -247,7 +254,8 @@ class GroupShardTest {
                         new OffsetCommit(new PartitionId(new TopicId(9, 9), 4), 1, -1, ""),
                         new OffsetCommit(new PartitionId(ORDERS, 6), 1, -1, "12345678901"),
                         new OffsetCommit(new PartitionId(ORDERS, 8), 1, -1, "äöüäöü"),
-                        new OffsetCommit(new PartitionId(ORDERS, 10), 0, -1, "äöüäö"))));
+                        new OffsetCommit(new PartitionId(ORDERS, 10), 0, -1, "äöüäö")),
+                GroupRequest.CommitRules.NATIVE));
         assertThat(((GroupReply.Committed) reply).results())
                 .extracting(CommitResult::code)
                 .containsExactly(
@@ -260,7 +268,9 @@ class GroupShardTest {
                         ErrorCode.NONE);
         assertThat(((GroupReply.Committed) reply).results().get(2).message()).contains("-1");
         assertThat(((GroupReply.Committed) reply).results().get(5).message()).contains("12 bytes", "10");
-        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().keySet())
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g", MemberRef.OUTSIDER)))
+                        .offsets()
+                        .keySet())
                 .containsExactly(new PartitionId(ORDERS, 0), new PartitionId(ORDERS, 10));
     }
 
@@ -274,7 +284,9 @@ class GroupShardTest {
         commitAsKafkaClient(MemberRef.OUTSIDER, -1, orders(0, -2));
         load();
 
-        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g", MemberRef.OUTSIDER)))
+                        .offsets()
+                        .values())
                 .extracting(CommittedOffset::offset)
                 .containsExactly(-2L, 8L);
         assertThat(shard.offsetSummaries(0))
@@ -286,7 +298,9 @@ class GroupShardTest {
     void aKafkaClientThatNeverJoinedCommitsWhateverIdsItHas() {
         for (MemberRef member : List.of(new MemberRef("made-up", "", -1), new MemberRef("", "host-1", -1))) {
             assertThat(commitAsKafkaClient(member, -1, orders(0, 7))).isInstanceOf(GroupReply.Committed.class);
-            assertRefused(ask(new CommitOffsets("g", member, List.of(orders(0, 8)))), ErrorCode.UNKNOWN_MEMBER);
+            assertRefused(
+                    ask(new CommitOffsets("g", member, List.of(orders(0, 8)), GroupRequest.CommitRules.NATIVE)),
+                    ErrorCode.UNKNOWN_MEMBER);
         }
         heartbeat("g", "m", ConsumerHeartbeat.JOINING);
         assertRefused(
@@ -398,7 +412,9 @@ class GroupShardTest {
     }
 
     private Set<PartitionId> committed(String groupId) {
-        return ((GroupReply.Offsets) ask(new FetchOffsets(groupId))).offsets().keySet();
+        return ((GroupReply.Offsets) ask(new FetchOffsets(groupId, MemberRef.OUTSIDER)))
+                .offsets()
+                .keySet();
     }
 
     @Test
@@ -410,7 +426,7 @@ class GroupShardTest {
         assertThat(ask(new Delete("g"))).isEqualTo(GroupReply.Done.INSTANCE);
         assertThat(ask(new Delete("only-offsets"))).isEqualTo(GroupReply.Done.INSTANCE);
         assertThat(shard.list()).isEmpty();
-        assertThat(ask(new FetchOffsets("g")).toString()).contains("offsets={}");
+        assertThat(ask(new FetchOffsets("g", MemberRef.OUTSIDER)).toString()).contains("offsets={}");
         load();
         assertThat(shard.list()).isEmpty();
     }
@@ -438,7 +454,7 @@ class GroupShardTest {
         assertThat(listed()).containsExactly("g classic Empty");
         load();
         assertThat(listed()).containsExactly("g classic Empty");
-        assertThat(ask(new FetchOffsets("g")).toString()).contains("offset=7");
+        assertThat(ask(new FetchOffsets("g", MemberRef.OUTSIDER)).toString()).contains("offset=7");
 
         assertThat(ask(new Delete("g"))).isEqualTo(GroupReply.Done.INSTANCE);
         load();
@@ -475,12 +491,13 @@ class GroupShardTest {
                         "left-with-offsets consumer Empty",
                         "used consumer Stable",
                         "young consumer Empty");
-        assertThat(ask(new FetchOffsets("left-with-offsets")).toString())
+        assertThat(ask(new FetchOffsets("left-with-offsets", MemberRef.OUTSIDER))
+                        .toString())
                 .as("the time counts from when the last member left")
                 .contains("offset=7");
         passAndTick(RETENTION_MS / 2);
         assertThat(listed()).containsExactly("used consumer Stable");
-        assertThat(ask(new FetchOffsets("used")).toString()).contains("offset=7");
+        assertThat(ask(new FetchOffsets("used", MemberRef.OUTSIDER)).toString()).contains("offset=7");
         load();
         assertThat(listed()).containsExactly("used consumer Stable");
     }
@@ -601,13 +618,16 @@ class GroupShardTest {
         shard.topicsChanged(catalog, clocks(), effects);
         takeEffects();
         assertThat(consumerGroups.getFirst().topicChanges).isEqualTo(1);
-        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("h"))).offsets().keySet())
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("h", MemberRef.OUTSIDER)))
+                        .offsets()
+                        .keySet())
                 .containsExactly(new PartitionId(RETURNS, 1));
         assertThat(commitFromOutside("h", orders(0, 8)).toString()).contains("UNKNOWN_TOPIC");
         OffsetCommit beyond = new OffsetCommit(new PartitionId(RETURNS, 12), 8, -1, "");
         assertThat(commitFromOutside("h", beyond).toString()).contains("UNKNOWN_PARTITION");
         load();
-        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("h"))).offsets()).hasSize(1);
+        assertThat(((GroupReply.Offsets) ask(new FetchOffsets("h", MemberRef.OUTSIDER))).offsets())
+                .hasSize(1);
     }
 
     @Test
@@ -616,9 +636,11 @@ class GroupShardTest {
         long before = shard.sizeBytes();
         heartbeat("third", "m", 0);
         assertThat(shard.sizeBytes()).isGreaterThan(before);
-        assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(0, 2)))))
+        assertThat(shard.growthBy(new CommitOffsets(
+                        "other", MemberRef.OUTSIDER, List.of(orders(0, 2)), GroupRequest.CommitRules.NATIVE)))
                 .isEqualTo(GroupMemoryGrowth.NONE);
-        assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(1, 2)))))
+        assertThat(shard.growthBy(new CommitOffsets(
+                        "other", MemberRef.OUTSIDER, List.of(orders(1, 2)), GroupRequest.CommitRules.NATIVE)))
                 .isEqualTo(GroupMemoryGrowth.MEMBER_OR_OFFSET);
     }
 

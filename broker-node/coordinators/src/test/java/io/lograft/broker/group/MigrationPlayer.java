@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -89,7 +90,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
     private final LinkedHashMap<String, GroupRecord> compactedLog = new LinkedHashMap<>();
     private final List<GroupEffect> effects = new ArrayList<>();
     private final Consumer<String> printout;
-    private GroupCoordinatorTopicView.Topic topic = new GroupCoordinatorTopicView.Topic(new TopicId(1, 1), TOPIC, 4);
+    private GroupCoordinatorTopicView.Topic topic = new GroupCoordinatorTopicView.Topic(new TopicId(1, 1), TOPIC, 4, 0);
     private GroupShard shard;
     private long nowMs;
 
@@ -176,7 +177,8 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         List.of(new Protocol(
                                 options.getOrDefault("protocol", "range"),
                                 bytes(ConsumerProtocol.serializeSubscription(
-                                        new ConsumerPartitionAssignor.Subscription(List.of(TOPIC), null, owned))))));
+                                        new ConsumerPartitionAssignor.Subscription(List.of(TOPIC), null, owned))))),
+                        "");
             case "sync" -> new Sync(GROUP, ref, assignments(options));
             case "heartbeat" -> new Heartbeat(GROUP, ref);
             case "leave" -> new Leave(GROUP, ref);
@@ -186,11 +188,12 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         identity,
                         epoch,
                         TIMEOUTS,
-                        new GroupMemberSubscription(options.getOrDefault("assignor", ""), List.of(TOPIC), ""),
+                        new GroupMemberSubscription(options.getOrDefault("assignor", ""), List.of(TOPIC), "", ""),
                         owned.stream()
                                 .map(each -> new PartitionId(topic.id(), each.partition()))
                                 .collect(Collectors.toSet()),
-                        0);
+                        0,
+                        Set.of());
             case "commit" ->
                 new GroupRequest.CommitOffsets(
                         GROUP,

@@ -77,7 +77,8 @@ final class MirroredOffsetExpiryTest implements GroupCoordinatorTopicView {
 
     private void commit(String group, int leaderEpoch) {
         var offset = new GroupRequest.OffsetCommit(ORDERS, 5, leaderEpoch, "");
-        var request = new GroupRequest.CommitOffsets(group, GroupRequest.MemberRef.OUTSIDER, List.of(offset));
+        var request = new GroupRequest.CommitOffsets(
+                group, GroupRequest.MemberRef.OUTSIDER, List.of(offset), GroupRequest.CommitRules.NATIVE);
         shard.handle(++requestId, request, clocks(), effects);
     }
 

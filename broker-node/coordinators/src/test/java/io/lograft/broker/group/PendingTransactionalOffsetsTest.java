@@ -43,7 +43,7 @@ final class PendingTransactionalOffsetsTest {
 
         @Override
         public Optional<Topic> find(String name) {
-            return Optional.of(new Topic(ORDERS, name, 2));
+            return Optional.of(new Topic(ORDERS, name, 2, 0));
         }
 
         @Override
@@ -195,7 +195,7 @@ final class PendingTransactionalOffsetsTest {
     @Test
     void aFetchWaitsForTheMarkerButNotForTheNextTransaction() {
         commitIn(ONE, FIRST, 10);
-        long fetch = send(new GroupRequest.FetchOffsets("g"));
+        long fetch = send(new GroupRequest.FetchOffsets("g", MemberRef.OUTSIDER));
         commitIn(OTHERS, SECOND, 21);
         assertThat(replies).doesNotContainKey(fetch);
 
@@ -211,8 +211,8 @@ final class PendingTransactionalOffsetsTest {
     @Test
     void aFetchOfStableOffsetsNamesThePartitionsThatStayPending() {
         commitIn(ONE, FIRST, 10);
-        long ofOthers = send(new GroupRequest.FetchStableOffsets("g", Set.of(SECOND)));
-        long ofAll = send(new GroupRequest.FetchStableOffsets("g", Set.of()));
+        long ofOthers = send(new GroupRequest.FetchStableOffsets("g", Set.of(SECOND), MemberRef.OUTSIDER));
+        long ofAll = send(new GroupRequest.FetchStableOffsets("g", Set.of(), MemberRef.OUTSIDER));
         assertThat(((GroupReply.Offsets) replies.get(ofOthers)).unstable()).isEmpty();
         assertThat(shard.nextDeadlineMs("g")).isEqualTo(nowMs + 500);
 
@@ -287,7 +287,8 @@ final class PendingTransactionalOffsetsTest {
                 new GroupMemberIdentity("", "", "a", "10.0.0.1"),
                 TIMEOUTS,
                 "consumer",
-                List.of(new GroupRequest.Protocol("range", OpaqueBytes.EMPTY))));
+                List.of(new GroupRequest.Protocol("range", OpaqueBytes.EMPTY)),
+                ""));
         pass(5_000);
         GroupReply.Joined joined = (GroupReply.Joined) replies.get(join);
         MemberRef member = new MemberRef(joined.memberId(), "", joined.generationId());
@@ -308,9 +309,10 @@ final class PendingTransactionalOffsetsTest {
                 new GroupMemberIdentity("a", "", "client", "10.0.0.1"),
                 0,
                 TIMEOUTS,
-                new GroupMemberSubscription("", List.of("orders"), ""),
+                new GroupMemberSubscription("", List.of("orders"), "", ""),
                 Set.of(),
-                0));
+                0,
+                Set.of()));
 
         Refused ahead = (Refused) commitAs(new MemberRef("a", "", assigned.memberEpoch() + 1));
         GroupReply.CommitResult behind = ((GroupReply.Committed) commitAs(new MemberRef("a", "", 0)))
@@ -335,7 +337,7 @@ final class PendingTransactionalOffsetsTest {
         log.clear();
         log.addAll(compacted.values());
         shard = new GroupShard(
-                new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS),
+                GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS),
                 (groupId, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(groupId) : new ConsumerGroup(groupId),
                 topics,
                 name -> name + "-id");
@@ -406,7 +408,7 @@ final class PendingTransactionalOffsetsTest {
 
     private Map<PartitionId, Long> offsets() {
         Map<PartitionId, Long> offsets = new HashMap<>();
-        ((GroupReply.Offsets) ask(new GroupRequest.FetchOffsets("g")))
+        ((GroupReply.Offsets) ask(new GroupRequest.FetchOffsets("g", MemberRef.OUTSIDER)))
                 .offsets()
                 .forEach((partition, committed) -> offsets.put(partition, committed.offset()));
         return offsets;

@@ -68,7 +68,8 @@ final class PlainConsumerGroup implements Group {
                         epoch + 1,
                         context.wallMs(),
                         CurrentAssignment.NONE,
-                        false));
+                        false,
+                        List.of()));
         context.append(List.of(
                 new ConsumerMember(groupId, memberId, state), new ConsumerGroup(groupId, epoch + 1, context.wallMs())));
         context.reply(
@@ -163,6 +164,7 @@ final class PlainConsumerGroup implements Group {
                                 List.of(),
                                 state.subscription(),
                                 List.of()))
-                        .toList());
+                        .toList(),
+                List.of());
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class RunningStreamsApplicationTest implements GroupCoordinatorTopicView {
     private static final String GROUP = "count";
     private static final MemberRef MEMBER = new MemberRef("member", "", 1);
-    private static final Topic INPUT = new Topic(new TopicId(1, 1), "words", 1);
+    private static final Topic INPUT = new Topic(new TopicId(1, 1), "words", 1, 0);
 
     private final GroupShard shard =
             new GroupShard(GroupCoordinatorSettings.DEFAULT, (id, _) -> new ClassicGroup(id), this, _ -> "member");
@@ -59,7 +59,8 @@ final class RunningStreamsApplicationTest implements GroupCoordinatorTopicView {
                 new GroupMemberIdentity("", "", "client", "host"),
                 new GroupMemberTimeouts(10_000, 10_000),
                 "consumer",
-                List.of(new GroupRequest.Protocol(assignor, OpaqueBytes.EMPTY)));
+                List.of(new GroupRequest.Protocol(assignor, OpaqueBytes.EMPTY)),
+                "");
         shard.handle(++requestId, join, clocks(), new ArrayList<>());
         pass(5_000);
         assertThat(requestsOfTheMember().stream().map(this::answer)).containsOnly(ErrorCode.NONE);
@@ -75,7 +76,10 @@ final class RunningStreamsApplicationTest implements GroupCoordinatorTopicView {
 
     private static GroupRequest.CommitOffsets commit(MemberRef member) {
         return new GroupRequest.CommitOffsets(
-                GROUP, member, List.of(new GroupRequest.OffsetCommit(new PartitionId(INPUT.id(), 0), 7, -1, "")));
+                GROUP,
+                member,
+                List.of(new GroupRequest.OffsetCommit(new PartitionId(INPUT.id(), 0), 7, -1, "")),
+                GroupRequest.CommitRules.NATIVE);
     }
 
     private ErrorCode answer(GroupRequest request) {

@@ -104,7 +104,8 @@ final class UnusedOffsetExpiryTest implements GroupCoordinatorTopicView {
 
     private void commit(String group, long offset) {
         var commit = new GroupRequest.OffsetCommit(ORDERS, offset, -1, "");
-        var request = new GroupRequest.CommitOffsets(group, GroupRequest.MemberRef.OUTSIDER, List.of(commit));
+        var request = new GroupRequest.CommitOffsets(
+                group, GroupRequest.MemberRef.OUTSIDER, List.of(commit), GroupRequest.CommitRules.NATIVE);
         shard.handle(++requestId, request, clocks(), effects);
     }
 

@@ -40,9 +40,6 @@ public final class AclEvaluator {
      * @param group the group of the caller's token through which that ACL applies, if any
      */
     public record AclDecision(Basis basis, Optional<AccessRule> rule, Optional<String> group) {
-        private AclDecision(Basis basis) {
-            this(basis, Optional.empty(), Optional.empty());
-        }
 
         public boolean isAllowed() {
             return basis == Basis.BROKER
@@ -121,13 +118,13 @@ public final class AclEvaluator {
 
     public AclDecision decide(CallerIdentity who, Operation operation, Resource resource) {
         if (who.isBroker()) {
-            return new AclDecision(Basis.BROKER);
+            return new AclDecision(Basis.BROKER, Optional.empty(), Optional.empty());
         }
         if (isBlocked(who)) {
-            return new AclDecision(Basis.BLOCKED);
+            return new AclDecision(Basis.BLOCKED, Optional.empty(), Optional.empty());
         }
         if (isSuperUser(who)) {
-            return new AclDecision(Basis.SUPER_USER);
+            return new AclDecision(Basis.SUPER_USER, Optional.empty(), Optional.empty());
         }
         if (operation == Operation.CREATE && resource.type() == Resource.Type.TOPIC) {
             // As in Kafka, create on the cluster is good for every topic.

@@ -34,9 +34,9 @@ public record Caller(
     private static final double NANOS_PER_PERCENT = 1e7;
 
     /** A caller whose traffic is not counted. */
-    public Caller(
+    public static Caller uncounted(
             BrokerAuthorizer authorizer, CallerIdentity identity, String clientId, String request, boolean isCharged) {
-        this(authorizer, identity, clientId, request, isCharged, ClientConnectionUsageMeter.UNCOUNTED);
+        return new Caller(authorizer, identity, clientId, request, isCharged, ClientConnectionUsageMeter.UNCOUNTED);
     }
 
     private boolean isSubjectToAcls() {

@@ -30,16 +30,17 @@ public record CallerIdentity(
         BROKER
     }
 
-    public CallerIdentity(String name, Proof proof, String host) {
-        this(name, proof, host, NEVER, Optional.empty(), TokenGroups.NONE);
+    /** Creates an identity that never expires, and has no groups. */
+    public static CallerIdentity withoutExpiry(String name, Proof proof, String host) {
+        return new CallerIdentity(name, proof, host, NEVER, Optional.empty(), TokenGroups.NONE);
     }
 
     public static CallerIdentity anonymous(String host) {
-        return new CallerIdentity(Names.ANONYMOUS, Proof.NONE, host);
+        return CallerIdentity.withoutExpiry(Names.ANONYMOUS, Proof.NONE, host);
     }
 
     public static CallerIdentity broker(int id, String host) {
-        return new CallerIdentity("broker-" + id, Proof.BROKER, host);
+        return CallerIdentity.withoutExpiry("broker-" + id, Proof.BROKER, host);
     }
 
     public static CallerIdentity of(StoredPassword password, String host) {
@@ -63,7 +64,7 @@ public record CallerIdentity(
             throw new IllegalArgumentException("'" + text + "' is not a valid identity");
         }
         String[] names = parts[2].split(",", 2);
-        return new CallerIdentity(
+        return CallerIdentity.withoutExpiry(
                         URLDecoder.decode(names[0], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1])
                 .with(TokenGroups.parse(names.length == 2 ? names[1] : ""));
     }

@@ -13,11 +13,7 @@ import java.util.function.Supplier;
 public final class HealthAndMetricsEndpoints implements HttpApi {
 
     /** The result of a probe, with one line of explanation. */
-    public record State(boolean isFine, String text, Set<StartupWaitReason> waits) {
-        public State(boolean isFine, String text) {
-            this(isFine, text, Set.of());
-        }
-    }
+    public record State(boolean isFine, String text, Set<StartupWaitReason> waits) {}
 
     /** The level of detail of {@code /metrics}. {@code ?detail=topic} adds per-topic metrics. */
     public enum Detail {

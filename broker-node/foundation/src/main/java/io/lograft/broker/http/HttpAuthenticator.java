@@ -40,7 +40,7 @@ public final class HttpAuthenticator {
     }
 
     public Caller caller(WebRequest request) {
-        return new Caller(authorizer, authenticate("http", request, cookie(request)), "", request.path(), false);
+        return Caller.uncounted(authorizer, authenticate("http", request, cookie(request)), "", request.path(), false);
     }
 
     /**

@@ -28,10 +28,6 @@ public record WebRequest(
      */
     public record Link(
             InetAddress client, InetAddress server, Optional<SSLSession> session, BooleanSupplier hasInputEnded) {
-        /** Creates a link whose client never disconnects. */
-        public Link(InetAddress client, InetAddress server, Optional<SSLSession> session) {
-            this(client, server, session, () -> false);
-        }
 
         public String host() {
             return client.getHostAddress();

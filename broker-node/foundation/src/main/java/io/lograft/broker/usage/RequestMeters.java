@@ -41,7 +41,7 @@ public final class RequestMeters {
         private Kind(String protocol, String name) {
             this.protocol = protocol;
             this.name = name;
-            this.flow = new Flow(Problem.REQUESTS_FAILING, name + " requests (" + protocol + ")");
+            this.flow = Flow.withoutOffset(Problem.REQUESTS_FAILING, name + " requests (" + protocol + ")");
         }
 
         public void arrived() {

@@ -39,8 +39,9 @@ public final class UnservedRequestTracker {
      * @param offset where the requests read, or -1
      */
     public record Flow(Problem kind, String name, long offset) {
-        public Flow(Problem kind, String name) {
-            this(kind, name, -1);
+        /** Creates a flow whose requests read at no particular offset. */
+        public static Flow withoutOffset(Problem kind, String name) {
+            return new Flow(kind, name, -1);
         }
 
         @Override

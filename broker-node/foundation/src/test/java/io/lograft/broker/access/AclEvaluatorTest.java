@@ -138,7 +138,10 @@ class AclEvaluatorTest {
                 rights(AccessRule.allow("*", Operation.ALL, "orders").denying());
         CallerIdentity admin = TestAccess.user("admin");
         assertThat(denying.decide(admin, Operation.READ, ORDERS).isAllowed()).isTrue();
-        assertThat(rights().decide(new CallerIdentity("admin", CallerIdentity.Proof.TOKEN, ""), Operation.READ, ORDERS)
+        assertThat(rights().decide(
+                                CallerIdentity.withoutExpiry("admin", CallerIdentity.Proof.TOKEN, ""),
+                                Operation.READ,
+                                ORDERS)
                         .isAllowed())
                 .isFalse();
         assertThat(rights(new BlockedUser("admin"))

@@ -87,7 +87,8 @@ class BrokerAuthorizerTest {
 
     @Test
     void changesWithABrokersCertificateAreAuditedWithTheirDetails() {
-        Caller broker = new Caller(access.authorizer, CallerIdentity.broker(2, "10.0.0.2"), "", "AlterTopic", false);
+        Caller broker =
+                Caller.uncounted(access.authorizer, CallerIdentity.broker(2, "10.0.0.2"), "", "AlterTopic", false);
 
         assertThat(broker.authorize(Operation.ALTER_CONFIGS, ORDERS, () -> "retention.ms=1"))
                 .isEmpty();

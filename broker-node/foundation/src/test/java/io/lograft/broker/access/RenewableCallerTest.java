@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class RenewableCallerTest {
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
     private final CallerIdentity first = token("alice", 1_000, "/billing");
-    private final RenewableCaller caller = RenewableCaller.of(new Caller(access.authorizer, first, "", "Work", false));
+    private final RenewableCaller caller =
+            RenewableCaller.of(Caller.uncounted(access.authorizer, first, "", "Work", false));
 
     @Test
     void aRenewalReplacesTheGroupsAndTheExpiryAndKeepsTheHost() {
@@ -25,7 +26,8 @@ class RenewableCallerTest {
 
     @Test
     void anotherKindOfCredentialMayHaveOtherRights() {
-        caller.renew(CallCredential.of(new CallerIdentity("alice", CallerIdentity.Proof.CERTIFICATE, "10.0.0.1")));
+        caller.renew(
+                CallCredential.of(CallerIdentity.withoutExpiry("alice", CallerIdentity.Proof.CERTIFICATE, "10.0.0.1")));
         List<CallerIdentity.Proof> changes = new ArrayList<>();
         caller.onRightsChanged(() -> changes.add(caller.identity().proof()));
 
@@ -39,7 +41,8 @@ class RenewableCallerTest {
         assertThat(List.of(
                         CallCredential.of(token("bob", 2_000)),
                         CallCredential.delegated(token("alice", CallerIdentity.NEVER)),
-                        CallCredential.of(new CallerIdentity("alice", CallerIdentity.Proof.BROKER, "10.0.0.1"))))
+                        CallCredential.of(
+                                CallerIdentity.withoutExpiry("alice", CallerIdentity.Proof.BROKER, "10.0.0.1"))))
                 .noneMatch(caller::renew);
 
         assertThat(caller.identity()).isEqualTo(first);

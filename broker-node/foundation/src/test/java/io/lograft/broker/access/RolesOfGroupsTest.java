@@ -139,6 +139,6 @@ class RolesOfGroupsTest {
     }
 
     private static Caller caller(TestAccess access, CallerIdentity who) {
-        return new Caller(access.authorizer, who, "", "Test", false);
+        return Caller.uncounted(access.authorizer, who, "", "Test", false);
     }
 }

@@ -43,7 +43,7 @@ public final class TestAccess implements Clock {
     }
 
     public static CallerIdentity user(String name) {
-        return new CallerIdentity(name, CallerIdentity.Proof.CERTIFICATE, "10.0.0.1");
+        return CallerIdentity.withoutExpiry(name, CallerIdentity.Proof.CERTIFICATE, "10.0.0.1");
     }
 
     public static CallerIdentity withToken(String name, String... groups) {
@@ -84,7 +84,7 @@ public final class TestAccess implements Clock {
     }
 
     public Caller caller(String name, String clientId) {
-        return new Caller(authorizer, user(name), clientId, "Test", false);
+        return Caller.uncounted(authorizer, user(name), clientId, "Test", false);
     }
 
     public void pass(long ms) {

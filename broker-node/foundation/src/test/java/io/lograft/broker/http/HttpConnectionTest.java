@@ -64,7 +64,7 @@ final class HttpConnectionTest {
         @Override
         public Caller signIn(WebRequest request, String routeName) {
             CallerIdentity who = CallerIdentity.anonymous(request.header("From").orElse("127.0.0.1"));
-            return new Caller(authorizer, who, "", routeName, false);
+            return Caller.uncounted(authorizer, who, "", routeName, false);
         }
 
         @Override
@@ -391,7 +391,7 @@ final class HttpConnectionTest {
     }
 
     private WebResponse large(String address) {
-        WebRequest.Link link = new WebRequest.Link(HERE.getAddress(), HERE.getAddress(), Optional.empty());
+        WebRequest.Link link = new WebRequest.Link(HERE.getAddress(), HERE.getAddress(), Optional.empty(), () -> false);
         return routes.serve(new WebRequest("GET", "/large", Map.of("from", List.of(address)), ByteString.EMPTY, link));
     }
 

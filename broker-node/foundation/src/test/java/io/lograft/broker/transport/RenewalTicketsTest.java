@@ -65,7 +65,7 @@ class RenewalTicketsTest {
     }
 
     private void renew(CallerIdentity who, String... shown) throws Exception {
-        GrpcCallerContext.with(Context.ROOT, new Caller(access.authorizer, who, "", "RenewCredentials", false))
+        GrpcCallerContext.with(Context.ROOT, Caller.uncounted(access.authorizer, who, "", "RenewCredentials", false))
                 .call(() -> tickets.renewerWith(broker -> Optional.empty()).renew(List.of(shown)))
                 .join();
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnservedRequestTrackerTest {
-    private static final Flow WRITES = new Flow(Problem.WRITES_FAILING, "writes");
+    private static final Flow WRITES = Flow.withoutOffset(Problem.WRITES_FAILING, "writes");
     private static final Failure FULL = new Failure(ErrorCode.DISK_FULL, "no room");
 
     private long nowMs;

@@ -30,9 +30,6 @@ final class RecordSearchWindows<T> {
 
     /** A partition's offsets from {@code start} (inclusive) to {@code end} (exclusive), and the cursor within them. */
     record Range(long start, long cursor, long end, OffsetGaps gaps) {
-        Range(long start, long cursor, long end) {
-            this(start, cursor, end, OffsetGaps.NONE);
-        }
 
         Range {
             start = Math.min(start, end);

@@ -17,7 +17,7 @@ public record ClusterFindingsCollector(Admin admin) {
     /** Returns all that makes the cluster unhealthy. */
     public ClusterFindings ofCluster() {
         return ClusterFindings.of(
-                new HealthSnapshot(Instant.now(), admin.operations().health(), List.of()));
+                HealthSnapshot.basic(Instant.now(), admin.operations().health(), List.of()));
     }
 
     /** Also asks for what only adds notes: the controller's moves and the ACLs. */
@@ -36,7 +36,7 @@ public record ClusterFindingsCollector(Admin admin) {
     /** Returns the findings with those of these topics' partitions. It needs no permission on the cluster. */
     public ClusterFindings ofTopics(List<TopicDescription> topics) {
         return ClusterFindings.of(
-                new HealthSnapshot(Instant.now(), admin.operations().healthOfTopics(), topics));
+                HealthSnapshot.basic(Instant.now(), admin.operations().healthOfTopics(), topics));
     }
 
     /** Returns the findings with all that is known about the causes in one topic, which has its replicas' states. */

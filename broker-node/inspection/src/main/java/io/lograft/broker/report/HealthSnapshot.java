@@ -27,7 +27,7 @@ public record HealthSnapshot(
         Optional<BalanceDescription> balance,
         List<AccessEntry> acls) {
     /** Creates a snapshot without the parts that cost further requests. */
-    public HealthSnapshot(Instant now, ClusterHealth health, List<TopicDescription> topics) {
-        this(now, health, topics, List.of(), Optional.empty(), Optional.empty(), List.of());
+    public static HealthSnapshot basic(Instant now, ClusterHealth health, List<TopicDescription> topics) {
+        return new HealthSnapshot(now, health, topics, List.of(), Optional.empty(), Optional.empty(), List.of());
     }
 }

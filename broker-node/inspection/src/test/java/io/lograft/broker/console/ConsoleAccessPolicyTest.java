@@ -104,8 +104,8 @@ class ConsoleAccessPolicyTest {
         for (int i = 0; i < more.length; i += 2) {
             headers.put(more[i], List.of(more[i + 1]));
         }
-        WebRequest.Link link =
-                new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
+        WebRequest.Link link = new WebRequest.Link(
+                InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty(), () -> false);
         return new WebRequest("GET", "/", headers, ByteString.EMPTY, link);
     }
 }

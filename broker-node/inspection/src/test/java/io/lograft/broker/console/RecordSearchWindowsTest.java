@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.console.RecordSearchWindows.Direction;
 import io.lograft.broker.console.RecordSearchWindows.Range;
+import io.lograft.model.OffsetGaps;
 import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ final class RecordSearchWindowsTest {
                 logs.put(
                         partition,
                         new TreeSet<>(random.longs(100, start, end + 9).boxed().toList()));
-                ranges.put(partition, new Range(start, direction == Direction.OLDER ? end : start, end));
+                ranges.put(
+                        partition, new Range(start, direction == Direction.OLDER ? end : start, end, OffsetGaps.NONE));
                 for (long offset : logs.get(partition).headSet(end)) {
                     if (offset % every == 0) {
                         expected.add(partition + "@" + offset);
@@ -76,7 +78,7 @@ final class RecordSearchWindowsTest {
     @Test
     void aWideWindowKeepsItsNewestHitsAndLeavesTheOthersForTheNextStep() {
         RecordSearchWindows<Long> windows =
-                new RecordSearchWindows<>(Direction.OLDER, Map.of(0, new Range(0, 50, 60)), 2, 10);
+                new RecordSearchWindows<>(Direction.OLDER, Map.of(0, new Range(0, 50, 60, OffsetGaps.NONE)), 2, 10);
         assertThat(windows.unread()).containsExactly(Map.entry(0, 40L));
         List.of(41L, 44L, 47L).forEach(offset -> windows.add(0, offset, offset));
         assertThat(windows.hits()).as("before the window's end").isEmpty();
@@ -89,8 +91,8 @@ final class RecordSearchWindowsTest {
 
     @Test
     void windowsGrowWhileTheyAreCheapAndShrinkIfTheyAreNotFinished() {
-        RecordSearchWindows<Long> windows =
-                new RecordSearchWindows<>(Direction.OLDER, Map.of(0, new Range(0, 9_000, 9_000)), 100, 400);
+        RecordSearchWindows<Long> windows = new RecordSearchWindows<>(
+                Direction.OLDER, Map.of(0, new Range(0, 9_000, 9_000, OffsetGaps.NONE)), 100, 400);
         assertThat(windows.nextSpan(1)).isEqualTo(100);
 
         windows.move(0, 9_000);

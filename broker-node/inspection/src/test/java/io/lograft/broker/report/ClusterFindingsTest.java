@@ -39,7 +39,7 @@ class ClusterFindingsTest {
                 ClusterDescriptionFixture.broker(1, "host", 7400, false, 5, true, true, 1, 1, false, 0, 0);
         ClusterDescription cluster =
                 ClusterDescriptionFixture.cluster("c", 1, 1, List.of(broker), 8, 9, List.of(1), 1, 1, 0, 0);
-        return ClusterFindings.of(new HealthSnapshot(
+        return ClusterFindings.of(HealthSnapshot.basic(
                 NOW,
                 new ClusterHealth(cluster, Optional.empty(), Snapshots.NO_STORAGE, damaged, observations, Map.of()),
                 List.of(new TopicDescription("orders", new TopicId(1, 2), List.of(PARTITION), Map.of(), false))));

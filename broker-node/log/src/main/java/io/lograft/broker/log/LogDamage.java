@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -196,7 +197,7 @@ public final class LogDamage {
         return new TruncatedLogArchive(contents.files().store())
                 .setAsideLinks(
                         name,
-                        new PartitionFiles.Metadata(topicId, contents.view().flushMode()),
+                        new PartitionFiles.Metadata(topicId, contents.view().flushMode(), OptionalInt.empty()),
                         contents.epochs(),
                         segments);
     }

@@ -60,7 +60,7 @@ public record LogFolderFiles(FileStore store, String folder) {
             return false;
         }
         try {
-            files().writeMetadata(new PartitionFiles.Metadata(topic, FlushMode.OS));
+            files().writeMetadata(new PartitionFiles.Metadata(topic, FlushMode.OS, OptionalInt.empty()));
             return true;
         } catch (DiskFullException full) {
             throw new IOException(folder + ": no room to restore partition.metadata", full);

@@ -75,11 +75,7 @@ record PartitionFiles(FileStore store, String directory) {
      *
      * @param partition the partition's number, by which a renamed folder is noticed. Older logs lack it
      */
-    record Metadata(TopicId topicId, FlushMode flushMode, OptionalInt partition) {
-        Metadata(TopicId topicId, FlushMode flushMode) {
-            this(topicId, flushMode, OptionalInt.empty());
-        }
-    }
+    record Metadata(TopicId topicId, FlushMode flushMode, OptionalInt partition) {}
 
     /** A file with a {@link #swapPath}. */
     private record Swap(String path, long baseOffset, long endOffset) {}

@@ -36,6 +36,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -350,7 +351,7 @@ public final class PartitionLog {
         return new TruncatedLogArchive(contents.files().store())
                 .keep(
                         name,
-                        new PartitionFiles.Metadata(topicId, view.flushMode()),
+                        new PartitionFiles.Metadata(topicId, view.flushMode(), OptionalInt.empty()),
                         TruncatedLogArchive.partsFrom(view, Math.max(offset, view.logStartOffset())));
     }
 

@@ -31,7 +31,7 @@ final class CompactionGrowthTest {
     /** The segment size with which released versions have created the internal topics. */
     private static final LogConfig OLD_INTERNAL = LogConfig.DEFAULTS.withSegmentBytes(100 << 20);
 
-    private static final LogConfig COORDINATOR = OLD_INTERNAL.withCleanup(new CleanupConfig(
+    private static final LogConfig COORDINATOR = OLD_INTERNAL.withCleanup(CleanupConfig.withoutHolds(
             false,
             true,
             RetentionConfig.DEFAULTS,

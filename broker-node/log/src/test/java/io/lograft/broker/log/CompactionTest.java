@@ -292,8 +292,11 @@ final class CompactionTest {
 
     @Test
     void aReplicaClosesItsSegmentAndCompactsWhenAnotherWaitsForIt() throws IOException {
-        LogHarness harness = harness(CONFIG.withCleanup(new CleanupConfig(
-                false, true, RetentionConfig.DEFAULTS, new CompactionConfig(1, 0, Long.MAX_VALUE, TOMBSTONE_MS))));
+        LogHarness harness = harness(CONFIG.withCleanup(CleanupConfig.withoutHolds(
+                false,
+                true,
+                RetentionConfig.DEFAULTS,
+                CompactionConfig.ofUserTopic(1, 0, Long.MAX_VALUE, TOMBSTONE_MS))));
         append(harness, Compactions.batch("a", "1", "a", null, "b", "1"));
 
         assertThat(harness.log.peerCompaction().requested(2)).isZero();

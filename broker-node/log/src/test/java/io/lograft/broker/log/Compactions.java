@@ -32,8 +32,11 @@ final class Compactions {
 
     /** Compacted whenever there is anything dirty; tombstones stay for this long. */
     static LogConfig compacted(LogConfig config, long tombstoneMs) {
-        return config.withCleanup(new CleanupConfig(
-                false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0, 0, Long.MAX_VALUE, tombstoneMs)));
+        return config.withCleanup(CleanupConfig.withoutHolds(
+                false,
+                true,
+                RetentionConfig.DEFAULTS,
+                CompactionConfig.ofUserTopic(0, 0, Long.MAX_VALUE, tombstoneMs)));
     }
 
     /** A record of each pair of key and value; a value of null is a tombstone. */

@@ -378,7 +378,7 @@ final class LogStartOffsetTrackerTest {
     @Tag("slow")
     @Tag("seeded")
     void aPowerCutWhileItTakesTheBatchLeavesTheStartWhereItIs(Loss loss) throws IOException {
-        List<ProducerStates.Entry> known = List.of(new ProducerStates.Entry(7, (short) 1, 3, 5, 1, 900));
+        List<ProducerStates.Entry> known = List.of(ProducerStates.Entry.fromLog(7, (short) 1, 3, 5, 1, 900));
         for (long seed : TestSeeds.of(loss == Loss.SOME ? 30 : 1).toArray()) {
             boolean isOver = false;
             for (int at = 1; !isOver; at++) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A log that starts over, and a power cut or a full disk at each of its steps. */
 final class StartOverTest {
     private static final List<ProducerStates.Entry> KNOWN =
-            List.of(new ProducerStates.Entry(7, (short) 1, 3, 5, 12, 900));
+            List.of(ProducerStates.Entry.fromLog(7, (short) 1, 3, 5, 12, 900));
     private static final long NOW_MS = 1_000;
     private static final int OPERATIONS_MAX = 120;
     private static final int SEEDS = 20;

@@ -40,11 +40,7 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
      * @param expiredCount the unfinished records that a queue has passed because they were deleted
      * @param isOwn true if a consumer, a worker or an operator of this cluster has set it, and not a mirror
      */
-    public record Offset(Group group, TopicPartition partition, long offset, long expiredCount, boolean isOwn) {
-        public Offset(Group group, TopicPartition partition, long offset, long expiredCount) {
-            this(group, partition, offset, expiredCount, false);
-        }
-    }
+    public record Offset(Group group, TopicPartition partition, long offset, long expiredCount, boolean isOwn) {}
 
     /**
      * What a group or queue skips because it was deleted.
@@ -131,7 +127,8 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
                                     new Group(group, false, false),
                                     partition,
                                     sourceStart < 0 ? starts.get(partition) : sourceStart,
-                                    0));
+                                    0,
+                                    false));
                         }));
         return all;
     }

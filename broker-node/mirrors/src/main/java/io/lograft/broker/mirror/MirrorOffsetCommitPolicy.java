@@ -75,7 +75,8 @@ public final class MirrorOffsetCommitPolicy {
         Map<TopicPartition, Position> due = new TreeMap<>();
         source.forEach((partition, position) -> {
             if (position.offset() >= 0 && ends.containsKey(partition)) {
-                Position clamped = new Position(Math.min(position.offset(), ends.get(partition)), position.metadata());
+                Position clamped =
+                        Position.atOffset(Math.min(position.offset(), ends.get(partition)), position.metadata());
                 Handled last = last(group, partition);
                 if (last == null || !last.position().equals(clamped) || nowMs - last.atMs() >= renewalMs) {
                     due.put(partition, clamped);

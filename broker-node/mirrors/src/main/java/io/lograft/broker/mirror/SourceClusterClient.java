@@ -50,8 +50,9 @@ public interface SourceClusterClient extends AutoCloseable {
 
     /** A committed offset. For a queue of a Lograft source, it also tells which later records are finished. */
     record Position(UnfinishedQueueRecords unfinished, String metadata) {
-        public Position(long offset, String metadata) {
-            this(UnfinishedQueueRecords.allFrom(offset), metadata);
+        /** Creates a position from which all records are unfinished. */
+        public static Position atOffset(long offset, String metadata) {
+            return new Position(UnfinishedQueueRecords.allFrom(offset), metadata);
         }
 
         public long offset() {
@@ -72,14 +73,6 @@ public interface SourceClusterClient extends AutoCloseable {
             Kind kind,
             Map<String, String> settings,
             Set<TopicPartition> drained) {
-        public GroupState(
-                boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind, Map<String, String> settings) {
-            this(hasMembers, offsets, kind, settings, Set.of());
-        }
-
-        public GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind) {
-            this(hasMembers, offsets, kind, Map.of());
-        }
 
         /** Returns this queue with its drained partitions at these stable offsets, which were read before it. */
         public GroupState advancedTo(Map<TopicPartition, Long> stableOffsets) {
@@ -88,7 +81,8 @@ public interface SourceClusterClient extends AutoCloseable {
                 long finished = stableOffsets.getOrDefault(partition, -1L);
                 advanced.computeIfPresent(
                         partition,
-                        (same, at) -> at.offset() >= 0 && at.offset() < finished ? new Position(finished, "") : at);
+                        (same, at) ->
+                                at.offset() >= 0 && at.offset() < finished ? Position.atOffset(finished, "") : at);
             }
             return new GroupState(hasMembers, advanced, kind, settings, drained);
         }
@@ -108,11 +102,7 @@ public interface SourceClusterClient extends AutoCloseable {
      * @param foreignDenials those of them that deny something about a topic, a group or a transactional id
      * @param areEnforced false if the source has no authorizer
      */
-    record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials, boolean areEnforced) {
-        public Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {
-            this(rules, foreign, foreignDenials, true);
-        }
-    }
+    record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials, boolean areEnforced) {}
 
     /** An idempotent or transactional producer that has written to a partition. */
     record Producer(

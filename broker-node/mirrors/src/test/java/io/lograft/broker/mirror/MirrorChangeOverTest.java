@@ -124,7 +124,7 @@ final class MirrorChangeOverTest {
         model.copiedGroups = Set.of("billing");
         model.groups = Optional.of(new MirrorLocalOffsets(
                 Stream.of("billing", "audit")
-                        .map(name -> new Offset(new Group(name, false, false), new TopicPartition("a", 0), 1, 0))
+                        .map(name -> new Offset(new Group(name, false, false), new TopicPartition("a", 0), 1, 0, false))
                         .toList(),
                 new TreeMap<>()));
 
@@ -171,9 +171,9 @@ final class MirrorChangeOverTest {
         model.runningGroups = Set.of("running");
         model.groups = Optional.of(new MirrorLocalOffsets(
                 List.of(
-                        new Offset(new Group("ahead", false, false), input, 6, 0),
+                        new Offset(new Group("ahead", false, false), input, 6, 0, false),
                         new Offset(new Group("moved", false, false), input, 6, 0, true),
-                        new Offset(new Group("copied", false, false), input, 6, 0)),
+                        new Offset(new Group("copied", false, false), input, 6, 0, false)),
                 new TreeMap<>(Map.of(input, 2L))));
 
         ModelChangeOver.Run failover = model.failOver().until(Action.REWIND);

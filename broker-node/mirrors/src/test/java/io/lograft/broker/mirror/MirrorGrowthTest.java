@@ -46,7 +46,7 @@ final class MirrorGrowthTest {
                     TopicPartition partition = new TopicPartition("topic-" + step, 0);
                     Map<TopicPartition, Long> ends = Map.of(partition, 9L);
                     Map<TopicPartition, SourceClusterClient.Position> offsets =
-                            Map.of(partition, new SourceClusterClient.Position(5, ""));
+                            Map.of(partition, SourceClusterClient.Position.atOffset(5, ""));
                     barrier.add(new MirrorOffsetBarrier.Snapshot(
                             step, new TreeMap<>(), Map.of(), new TreeMap<>(ends), Map.of()));
                     assertThat(barrier.reached(snapshot -> Map.of())).isEmpty();

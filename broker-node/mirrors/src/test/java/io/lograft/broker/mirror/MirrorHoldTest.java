@@ -103,7 +103,7 @@ final class MirrorHoldTest {
     void aQueueIsNotNamedForWhatItLostBeforeTheOffsetsWereCopied() {
         copy(snapshot(4, Map.of()), Optional.empty());
         MirrorLocalOffsets here = new MirrorLocalOffsets(
-                List.of(new Offset(new Group("own", true, true), IN, 6, 3)), new TreeMap<>(Map.of(IN, 4L)));
+                List.of(new Offset(new Group("own", true, true), IN, 6, 3, false)), new TreeMap<>(Map.of(IN, 4L)));
 
         assertThat(here.losses(model.image(), ModelChangeOver.MIRROR, Set.of("a")))
                 .isEmpty();
@@ -134,7 +134,7 @@ final class MirrorHoldTest {
         model.change(
                 new MirrorChange.NameGroupsAtRisk(ModelChangeOver.MIRROR, new TreeMap<>(Map.of("new", List.of("a")))));
         MirrorLocalOffsets here = new MirrorLocalOffsets(
-                List.of(at("stage", 1), at("done", 7), new Offset(new Group("queue", true, false), IN, 4, 1)),
+                List.of(at("stage", 1), at("done", 7), new Offset(new Group("queue", true, false), IN, 4, 1, false)),
                 new TreeMap<>(Map.of(IN, 2L)));
 
         SortedMap<String, MirrorLocalOffsets.Loss> losses =
@@ -169,7 +169,7 @@ final class MirrorHoldTest {
     }
 
     private static Offset at(String group, long offset) {
-        return new Offset(new Group(group, false, false), IN, offset, 0);
+        return new Offset(new Group(group, false, false), IN, offset, 0, false);
     }
 
     /** Returns the number of commands. */
@@ -186,7 +186,13 @@ final class MirrorHoldTest {
     private Snapshot snapshot(long start, Map<String, Long> offsets) {
         SortedMap<String, GroupState> groups = new TreeMap<>();
         offsets.forEach((name, offset) -> groups.put(
-                name, new GroupState(true, Map.of(IN, new Position(offset, "")), GroupState.Kind.CONSUMERS)));
+                name,
+                new GroupState(
+                        true,
+                        Map.of(IN, Position.atOffset(offset, "")),
+                        GroupState.Kind.CONSUMERS,
+                        Map.of(),
+                        Set.of())));
         return new Snapshot(
                 nowMs,
                 groups,

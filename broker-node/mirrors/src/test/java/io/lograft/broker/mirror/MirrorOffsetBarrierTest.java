@@ -9,6 +9,7 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -72,8 +73,9 @@ final class MirrorOffsetBarrierTest {
     @Test
     void onlyThePartitionsAtRiskAreNamed() {
         TopicPartition second = new TopicPartition("in", 1);
-        Position position = new Position(1, "");
-        GroupState group = new GroupState(true, Map.of(IN, position, second, position), GroupState.Kind.CONSUMERS);
+        Position position = Position.atOffset(1, "");
+        GroupState group = new GroupState(
+                true, Map.of(IN, position, second, position), GroupState.Kind.CONSUMERS, Map.of(), Set.of());
         FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
 
         atRisk.add(
@@ -100,7 +102,8 @@ final class MirrorOffsetBarrierTest {
     }
 
     private static Snapshot reading(long done) {
-        GroupState stage = new GroupState(true, Map.of(IN, new Position(done, "")), GroupState.Kind.CONSUMERS);
+        GroupState stage = new GroupState(
+                true, Map.of(IN, Position.atOffset(done, "")), GroupState.Kind.CONSUMERS, Map.of(), Set.of());
         return new Snapshot(
                 done,
                 new TreeMap<>(Map.of("stage", stage)),

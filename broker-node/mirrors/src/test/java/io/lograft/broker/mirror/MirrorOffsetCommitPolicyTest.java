@@ -105,7 +105,7 @@ class MirrorOffsetCommitPolicyTest {
 
     private Optional<Long> copy(long atSource, long end) {
         Map<TopicPartition, Position> due =
-                policy.due("g", Map.of(ORDERS, new Position(atSource, "")), Map.of(ORDERS, end), nowMs);
+                policy.due("g", Map.of(ORDERS, Position.atOffset(atSource, "")), Map.of(ORDERS, end), nowMs);
         Optional<Long> commit = Optional.ofNullable(
                         policy.commits("g", due, here, nowMs, nowMs).get(ORDERS))
                 .map(Position::offset);

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 final class MirrorReversalPlanTest {
     private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
     private static final TopicPartition LATEST = new TopicPartition("latest", 0);
-    private static final Offset SLOW = new Offset(new Group("slow", false, false), LATEST, 10, 0);
-    private static final Offset CACHE = new Offset(new Group("cache", false, false), LATEST, 90, 0);
-    private static final Offset MAIL = new Offset(new Group("mail", true, true), JOBS, 70, 0);
-    private static final Offset BILLING = new Offset(new Group("billing", false, false), JOBS, 80, 0);
+    private static final Offset SLOW = new Offset(new Group("slow", false, false), LATEST, 10, 0, false);
+    private static final Offset CACHE = new Offset(new Group("cache", false, false), LATEST, 90, 0, false);
+    private static final Offset MAIL = new Offset(new Group("mail", true, true), JOBS, 70, 0, false);
+    private static final Offset BILLING = new Offset(new Group("billing", false, false), JOBS, 80, 0, false);
 
     @Test
     void aGroupThatGoesForwardOverDeletedRecordsIsCounted() {
@@ -44,11 +44,12 @@ final class MirrorReversalPlanTest {
 
     @Test
     void aRedriveThatTheSourceHasNotSeenGoesWithTheStateOfItsQueue() {
-        Offset redriven = new Offset(new Group("mail.redrive", false, false), LATEST, 3, 0);
+        Offset redriven = new Offset(new Group("mail.redrive", false, false), LATEST, 3, 0, false);
         MirrorLocalOffsets here = new MirrorLocalOffsets(
-                List.of(new Offset(new Group("mail", true, false), JOBS, 5, 0), redriven),
+                List.of(new Offset(new Group("mail", true, false), JOBS, 5, 0, false), redriven),
                 new TreeMap<>(Map.of(JOBS, 0L, LATEST, 0L)));
-        GroupState mail = new GroupState(false, Map.of(JOBS, new Position(70, "")), GroupState.Kind.QUEUE);
+        GroupState mail = new GroupState(
+                false, Map.of(JOBS, Position.atOffset(70, "")), GroupState.Kind.QUEUE, Map.of(), Set.of());
 
         MirrorReversalPlan plan = MirrorReversalPlan.of(
                 new MirrorReversalPlan.Here(here, Set.of(), false),
@@ -63,7 +64,8 @@ final class MirrorReversalPlanTest {
     private static MirrorReversalPlan plan(boolean givesUpRecords) {
         MirrorLocalOffsets here = new MirrorLocalOffsets(
                 List.of(SLOW, CACHE, MAIL, BILLING), new TreeMap<>(Map.of(JOBS, 0L, LATEST, 0L)));
-        GroupState billing = new GroupState(true, Map.of(JOBS, new Position(85, "")), GroupState.Kind.CONSUMERS);
+        GroupState billing = new GroupState(
+                true, Map.of(JOBS, Position.atOffset(85, "")), GroupState.Kind.CONSUMERS, Map.of(), Set.of());
         return MirrorReversalPlan.of(
                 new MirrorReversalPlan.Here(here, Set.of(LATEST.topic()), givesUpRecords),
                 new MirrorReversalPlan.Source(

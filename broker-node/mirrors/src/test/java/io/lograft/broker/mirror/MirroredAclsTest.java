@@ -41,7 +41,8 @@ final class MirroredAclsTest {
 
     @Test
     void aDenialThatHasNoFormHereIsRefused() {
-        SourceClusterClient.Acls acls = new SourceClusterClient.Acls(List.of(ALL_READ), List.of("odd"), List.of("odd"));
+        SourceClusterClient.Acls acls =
+                new SourceClusterClient.Acls(List.of(ALL_READ), List.of("odd"), List.of("odd"), true);
 
         assertThatThrownBy(() -> MirroredAcls.of(acls, List.of())).hasMessageContaining("have no form here: odd");
     }
@@ -75,6 +76,6 @@ final class MirroredAclsTest {
     }
 
     private static SourceClusterClient.Acls acls(AccessRule... rules) {
-        return new SourceClusterClient.Acls(List.of(rules), List.of(), List.of());
+        return new SourceClusterClient.Acls(List.of(rules), List.of(), List.of(), true);
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +84,11 @@ final class MirroredQueueSyncPlanTest {
 
     private void read(UnfinishedQueueRecords unfinished, Map<String, String> settings) {
         GroupState queue = new GroupState(
-                true, Map.of(JOBS, new SourceClusterClient.Position(unfinished, "")), GroupState.Kind.QUEUE, settings);
+                true,
+                Map.of(JOBS, new SourceClusterClient.Position(unfinished, "")),
+                GroupState.Kind.QUEUE,
+                settings,
+                Set.of());
         barrier.add(new MirrorOffsetBarrier.Snapshot(
                 0,
                 new TreeMap<>(Map.of("mail", queue)),

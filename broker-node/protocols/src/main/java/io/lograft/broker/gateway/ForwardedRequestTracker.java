@@ -103,6 +103,6 @@ final class ForwardedRequestTracker {
     }
 
     private static Flow flow(String requests) {
-        return new Flow(Problem.REQUESTS_FAILING, requests + " through the simple API or HTTP");
+        return Flow.withoutOffset(Problem.REQUESTS_FAILING, requests + " through the simple API or HTTP");
     }
 }

@@ -41,7 +41,7 @@ public final class LimitRefusalObserver implements BrokerHealthObserver.Source {
                     counters.stream().mapToLong(counter -> counter.of(limit)).sum();
             if (count > lastCounts.getOrDefault(limit, 0L)) {
                 lastCounts.put(limit, count);
-                refusals.failed(new Flow(Problem.LIMIT_REFUSING, limit.label()), "");
+                refusals.failed(Flow.withoutOffset(Problem.LIMIT_REFUSING, limit.label()), "");
             }
         }
         refusals.unserved().forEach(refused -> observations.addRequests(Optional.empty(), refused));

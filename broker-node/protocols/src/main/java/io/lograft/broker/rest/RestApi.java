@@ -103,7 +103,7 @@ public final class RestApi implements HttpApi {
     @Override
     public Caller signIn(WebRequest request, String routeName) {
         String clientId = request.header(CallHeaders.CLIENT_ID.name()).orElse("");
-        return new Caller(authorizer, senders.identity().apply(request), clientId, routeName, false);
+        return Caller.uncounted(authorizer, senders.identity().apply(request), clientId, routeName, false);
     }
 
     @Override

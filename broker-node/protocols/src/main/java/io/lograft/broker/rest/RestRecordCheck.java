@@ -48,7 +48,8 @@ final class RestRecordCheck {
         this.rules = rules;
         this.wallMs = wallMs;
         ProduceRules produce = rules.produce();
-        ProduceRules plain = new ProduceRules(produce.batchBytesMax(), CompressionRules.DEFAULTS, produce.timestamps());
+        ProduceRules plain =
+                ProduceRules.writable(produce.batchBytesMax(), CompressionRules.DEFAULTS, produce.timestamps());
         this.whole = new ProducedBatchValidator(produce);
         this.withoutCodec = new ProducedBatchValidator(produce.areKeysNeeded() ? plain.requiringKeys() : plain);
     }

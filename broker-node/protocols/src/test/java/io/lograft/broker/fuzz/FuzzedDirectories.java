@@ -21,8 +21,9 @@ public final class FuzzedDirectories implements LogDirectoryAdminOperations {
             return CompletableFuture.failedFuture(new IllegalStateException("the broker stops"));
         }
         return CompletableFuture.completedFuture(List.of(
-                new Directory("/a", "id-a", State.ONLINE, Map.of(new PartitionId(FuzzedBroker.TOPIC, 0), 1L), -1, -1),
-                new Directory("/b", "", State.OFFLINE, Map.of(), 5, 7)));
+                new Directory(
+                        "/a", "id-a", State.ONLINE, Map.of(new PartitionId(FuzzedBroker.TOPIC, 0), 1L), -1, -1, 0),
+                new Directory("/b", "", State.OFFLINE, Map.of(), 5, 7, 0)));
     }
 
     @Override

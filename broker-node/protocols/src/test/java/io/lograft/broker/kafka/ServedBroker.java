@@ -3,6 +3,7 @@ package io.lograft.broker.kafka;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.SaslMechanisms;
+import io.lograft.broker.api.produce.ProduceBatchDispatcherFixture;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.LimitRejectionCounter;
@@ -40,7 +41,6 @@ import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.PartitionLeaderLookup;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.TopicAdminService;
@@ -207,7 +207,7 @@ public final class ServedBroker implements AutoCloseable {
                         new FetchMemoryLimiter(memoryBytes, refusals),
                         BrokerMetrics.NONE)
                 .addWrites(
-                        new ProduceBatchDispatcher.Environment(broker.registry(), this::leadership, broker.loops()),
+                        ProduceBatchDispatcherFixture.environment(broker.registry(), this::leadership, broker.loops()),
                         new LocalReplicaDescriber(broker.registry(), this::leadership),
                         new RecordDeletionService(state, broker.registry(), this::leadership, barrier))
                 .addReads(

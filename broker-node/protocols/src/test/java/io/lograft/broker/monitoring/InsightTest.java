@@ -182,8 +182,8 @@ class InsightTest {
 
     @Test
     void lagLeavesDeletedRecordsOutAndTakesAnyName() {
-        GroupOffsetsSummary group =
-                new GroupOffsetsSummary("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), List.of());
+        GroupOffsetsSummary group = new GroupOffsetsSummary(
+                "a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0, 0, -1)), List.of());
         GroupLagCalculator.Leaders leaders = new GroupLagCalculator.Leaders() {
             @Override
             public Map<PartitionId, GroupLagCalculator.Ends> ends(Set<PartitionId> partitions) {

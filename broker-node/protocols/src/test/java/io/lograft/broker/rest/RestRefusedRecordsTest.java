@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RestRefusedRecordsTest extends RestApiRig {
     private static final String SKIPPING = "POST /topics/t/records?split=lines&on_error=skip";
     private static final ProduceRules SMALL =
-            new ProduceRules(1_000, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS);
+            ProduceRules.writable(1_000, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """

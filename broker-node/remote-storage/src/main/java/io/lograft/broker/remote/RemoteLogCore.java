@@ -317,14 +317,14 @@ public final class RemoteLogCore {
             return Optional.empty();
         }
         if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
-            return Optional.of(upload(new Building(emptyBuilder(policy), log.stableOffset()), policy));
+            return Optional.of(upload(new Building(emptyBuilder(policy), log.stableOffset(), 0), policy));
         }
         if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
             present.continueFrom(log);
             overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
             // A part of a compacted log lacks the keys whose newer values are in the rest.
             long endOffset = present.isBackup() ? log.stableOffset() : present.endOffset() + 1;
-            return Optional.of(upload(new Building(present, endOffset), policy));
+            return Optional.of(upload(new Building(present, endOffset, 0), policy));
         }
         return policy.tick().isTailPending() ? finishTail(present, policy) : Optional.empty();
     }
@@ -480,7 +480,7 @@ public final class RemoteLogCore {
                 RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
                 collector.unfolded(entries().getFirst(), loaded.objects());
                 builder.unfold(loaded.objects());
-                phase = new Building(builder, 0);
+                phase = new Building(builder, 0, 0);
             }
             case RemoteLogEvent.OverdueFound found ->
                 overdueObjects.found((RemoteLogEffect.FindOverdue) effect, found.expiredBelow());
@@ -489,10 +489,10 @@ public final class RemoteLogCore {
             case RemoteLogEvent.Trimmed trimmed -> {
                 RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
                 builder.replaceFirst(trimmed.object());
-                phase = new Building(builder, 0);
+                phase = new Building(builder, 0, 0);
             }
             case RemoteLogEvent.ObjectsFound found -> {
-                phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
+                phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0, 0);
                 searchBackoff.succeeded();
             }
             case RemoteLogEvent.UploadBegun begun -> {
@@ -503,7 +503,7 @@ public final class RemoteLogCore {
             case RemoteLogEvent.Uploaded uploaded -> {
                 Building building = (Building) phase;
                 building.builder().append(uploaded.object(), uploaded.epochs());
-                phase = new Building(building.builder(), building.endOffset());
+                phase = new Building(building.builder(), building.endOffset(), 0);
                 restoreHold.storeSucceeded();
             }
             case RemoteLogEvent.Succeeded done -> {

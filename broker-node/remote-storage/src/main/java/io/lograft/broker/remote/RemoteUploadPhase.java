@@ -31,11 +31,7 @@ sealed interface RemoteUploadPhase {
      * @param endOffset the manifest is complete once it ends here or later; 0 if nothing is uploaded
      * @param begunCount how many of the builder's last objects may not be stored yet
      */
-    record Building(RemoteManifestBuilder builder, long endOffset, int begunCount) implements RemoteUploadPhase {
-        Building(RemoteManifestBuilder builder, long endOffset) {
-            this(builder, endOffset, 0);
-        }
-    }
+    record Building(RemoteManifestBuilder builder, long endOffset, int begunCount) implements RemoteUploadPhase {}
 
     /** A new pointer is chosen, but not committed yet. */
     sealed interface Changing extends RemoteUploadPhase {

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.log.state.AppendTimes;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -72,7 +73,7 @@ public final class ComputedHistory {
                 lastMs,
                 lastMs,
                 List.of(new EpochStart(keys.leaderEpoch(), startOffset)));
-        return new RemoteManifest(id, generation, topic, extent, 0, entries);
+        return new RemoteManifest(id, generation, topic, extent, 0, entries, HeldObjects.NONE);
     }
 
     /** Returns the objects and pages whose keys sort after a key, ascending. The stream is lazy. */

@@ -109,7 +109,7 @@ final class LostManifestTest {
 
     @Test
     void aBackupIsUploadedAgain() {
-        broker.cleanUpBy(new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(CleanupConfig.withoutHolds(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS));
         upload(50);
         broker.store.objects.clear();
 
@@ -145,7 +145,8 @@ final class LostManifestTest {
     void aNewLeaderDeletesWhatAReplacedBackupHasLeftWithinItsPages() {
         MemoryStore store = new MemoryStore();
         TieredBroker seldomSwept = withoutWholeSweeps(store);
-        seldomSwept.cleanUpBy(new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS));
+        seldomSwept.cleanUpBy(
+                CleanupConfig.withoutHolds(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS));
         seldomSwept.write(2_000);
         seldomSwept.pass(30_000);
         RemoteObject page =

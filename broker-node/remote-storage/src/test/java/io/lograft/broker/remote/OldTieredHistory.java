@@ -1,6 +1,7 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.log.state.AppendTimes;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -102,7 +103,8 @@ public record OldTieredHistory(TieredBroker broker) {
                 new RemoteManifest.Topic("orders", 1, 1, new TreeMap<>()),
                 extent,
                 0,
-                entries);
+                entries,
+                HeldObjects.NONE);
         String key = KEYS.key(RemoteObjectKeys.MANIFEST, generation, 0);
         put(key, List.of(ByteBuffer.wrap(RemoteManifestCodec.encode(manifest))));
         return manifest.pointer(key);

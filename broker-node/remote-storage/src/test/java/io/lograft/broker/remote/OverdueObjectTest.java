@@ -21,8 +21,8 @@ final class OverdueObjectTest {
     private final TieredBroker broker = new TieredBroker(Long.MAX_VALUE, 1 << 20);
 
     private void uploadBacklog(boolean compacts) {
-        broker.cleanUpBy(
-                new CleanupConfig(true, compacts, new RetentionConfig(200 * DAY_MS, -1), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(CleanupConfig.withoutHolds(
+                true, compacts, new RetentionConfig(200 * DAY_MS, -1), CompactionConfig.DEFAULTS));
         for (int day = 0; day < 100; day++) {
             write(day + 1L, TieredBroker.BEGIN_MS - (100 - day) * DAY_MS, "<day " + day + ">");
         }

@@ -14,6 +14,7 @@ import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -118,8 +119,8 @@ final class RemoteReadTest {
     void aStalledSearchHoldsNoThreadAndItsRetriesSendNoRequests() {
         upload(60);
         broker.isStalling = true;
-        OffsetLookupQuery question =
-                new OffsetLookupQuery(TieredBroker.ORDERS, -1, new Position.AtOrAfter(TieredBroker.BEGIN_MS + 23));
+        OffsetLookupQuery question = new OffsetLookupQuery(
+                TieredBroker.ORDERS, -1, new Position.AtOrAfter(TieredBroker.BEGIN_MS + 23), Isolation.UNCOMMITTED);
         var attempts = List.of(broker.offsets().find(question), broker.offsets().find(question));
         broker.settle();
 
@@ -243,7 +244,8 @@ final class RemoteReadTest {
         for (FetchStartPosition.Style style : FetchStartPosition.Style.values()) {
             for (int epoch : new int[] {0, 10}) {
                 long offset = 4L * epoch + 2;
-                assertThat(broker.drain(broker.open(new FetchStartPosition(offset, -1, epoch, style))))
+                assertThat(broker.drain(broker.open(
+                                new FetchStartPosition(offset, -1, epoch, style, Isolation.UNCOMMITTED, ""))))
                         .startsWith(offset);
             }
         }

@@ -37,19 +37,26 @@ import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.replica.CommitModes;
+import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.FreshMetadataBarrier;
@@ -92,6 +99,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
+import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -124,11 +132,11 @@ public final class TieredBroker implements Clock {
     public static final long BEGIN_MS = 1_700_000_000_000L;
 
     public static final CleanupConfig KEEPING_ALL =
-            new CleanupConfig(true, false, new RetentionConfig(-1, -1), CompactionConfig.DEFAULTS);
+            CleanupConfig.withoutHolds(true, false, new RetentionConfig(-1, -1), CompactionConfig.DEFAULTS);
 
     /** Compacts without delay. */
-    public static final CleanupConfig COMPACTED =
-            new CleanupConfig(false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.01, 0, Long.MAX_VALUE, 0));
+    public static final CleanupConfig COMPACTED = CleanupConfig.withoutHolds(
+            false, true, RetentionConfig.DEFAULTS, CompactionConfig.ofUserTopic(0.01, 0, Long.MAX_VALUE, 0));
 
     private static final BrokerRef SELF = new BrokerRef(new BrokerId(1), 1);
 
@@ -215,7 +223,7 @@ public final class TieredBroker implements Clock {
                 new RemoteLogScheduler.Settings(limits, uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> StateMachineInterceptor.none());
         reads = new RemoteLogReader(
-                calls, new RemoteLogReader.Sizes(4 << 20, 0), downloads, loop, logs::reportLostObject);
+                calls, RemoteLogReader.Sizes.withUsualChunks(4 << 20, 0), downloads, loop, logs::reportLostObject);
         PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
                 ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -275,7 +283,7 @@ public final class TieredBroker implements Clock {
                     LogDirectory.open(disk, "boot"),
                     BareHost.setup(threads.loops("partition", 1, this), loop),
                     registry,
-                    new ReplicaDependencies(
+                    withoutTransactions(
                             new ReplicationServer(() -> "cluster", registry),
                             new FollowerToLeaderStreams(
                                     loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
@@ -471,7 +479,7 @@ public final class TieredBroker implements Clock {
                     ? RestoreHoldConfig.of(topic.configs(), topic.growth().resumedMs())
                     : RestoreHoldConfig.NONE;
             CompactionConfig rules = cleanup.compaction();
-            CleanupConfig held = new CleanupConfig(
+            CleanupConfig held = CleanupConfig.withoutHolds(
                     cleanup.deletes(),
                     cleanup.compacts(),
                     cleanup.retention(),
@@ -491,13 +499,14 @@ public final class TieredBroker implements Clock {
                             .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
                                     .map(link -> new TopicReadOnlyReason("mirrored", true))),
-                    new PartitionLeaderAndIsr(
+                    leaderAndIsr(
                             SELF.id(),
                             SELF.epoch(),
                             Optional.of(SELF.id()),
                             leaderEpoch(),
                             leaderEpoch(),
-                            List.of(new PartitionLeaderAndIsr.Member(SELF.id(), SELF.epoch(), true, false, true)),
+                            List.of(new PartitionLeaderAndIsr.Member(
+                                    SELF.id(), SELF.epoch(), true, false, true, false)),
                             1,
                             FlushMode.COMMIT,
                             -1),
@@ -558,7 +567,7 @@ public final class TieredBroker implements Clock {
     public ProduceOutcome write(ByteBuffer batch) {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(replica()
-                        .produce(new ProduceBatchRequest(
+                        .produce(request(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -603,7 +612,7 @@ public final class TieredBroker implements Clock {
     }
 
     public OffsetLookupResult ask(OffsetLookupQuery.Position position) {
-        return await(offsets.find(new OffsetLookupQuery(ORDERS, -1, position)));
+        return await(offsets.find(new OffsetLookupQuery(ORDERS, -1, position, Isolation.UNCOMMITTED)));
     }
 
     public long offset(OffsetLookupQuery.Position position) {
@@ -617,7 +626,7 @@ public final class TieredBroker implements Clock {
     }
 
     public PartitionFetchCursor open(long offset) {
-        return open(new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED));
+        return open(new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, ""));
     }
 
     /** The offsets of the records that a cursor yields until it has to wait, without aborted ones and markers. */
@@ -690,5 +699,75 @@ public final class TieredBroker implements Clock {
 
     public ClusterTaskRunner newTaskRunner() {
         return new ClusterTaskRunner(SELF.id(), () -> image, loop, BrokerMetrics.NONE);
+    }
+
+    /** Creates the dependencies for replicas without transactions. */
+    private static ReplicaDependencies withoutTransactions(
+            ReplicationServer followers,
+            FollowerToLeaderStreams leaders,
+            ReplicaControllerPort proposals,
+            Executor flushThreads,
+            ReplicaDependencies.StorageFailures failures,
+            DiskSpaceBudget diskBudget,
+            BrokerMetrics metrics) {
+        return new ReplicaDependencies(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new TransactionCoordinatorPort());
+    }
+
+    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
+    private static PartitionLeaderAndIsr leaderAndIsr(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<PartitionLeaderAndIsr.Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        return new PartitionLeaderAndIsr(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0,
+                CommitModes.COMMIT,
+                ElectionState.NONE);
+    }
+
+    /** Creates a request for a batch that was sent without additional sequence information. */
+    private static ProduceBatchRequest request(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            ProduceBatchRequest.Reply reply,
+            FlushableMessageStream stream) {
+        return new ProduceBatchRequest(
+                batch,
+                header,
+                acks,
+                arrivedNs,
+                timeoutMs,
+                clientLeaderEpoch,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                null,
+                reply,
+                stream);
     }
 }

@@ -34,7 +34,8 @@ final class UploadTest {
     }
 
     private void retainBytes(long bytes) {
-        broker.cleanUpBy(new CleanupConfig(true, false, new RetentionConfig(-1, bytes), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(
+                CleanupConfig.withoutHolds(true, false, new RetentionConfig(-1, bytes), CompactionConfig.DEFAULTS));
     }
 
     @Test
@@ -183,7 +184,8 @@ final class UploadTest {
     @Test
     void retentionByAgeEmptiesThePartition() {
         upload(50);
-        broker.cleanUpBy(new CleanupConfig(true, false, new RetentionConfig(20_000, -1), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(
+                CleanupConfig.withoutHolds(true, false, new RetentionConfig(20_000, -1), CompactionConfig.DEFAULTS));
         broker.assertSwept();
 
         assertThat(broker.objects()).isEmpty();
@@ -235,7 +237,8 @@ final class UploadTest {
         upload(30);
         broker.store.refuses = call -> true;
         broker.write(20);
-        broker.cleanUpBy(new CleanupConfig(true, false, new RetentionConfig(20_000, -1), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(
+                CleanupConfig.withoutHolds(true, false, new RetentionConfig(20_000, -1), CompactionConfig.DEFAULTS));
         broker.pass(60_000);
         assertThat(broker.log().logStartOffset()).isEqualTo(50);
 

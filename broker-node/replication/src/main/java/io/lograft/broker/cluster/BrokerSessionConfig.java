@@ -37,27 +37,6 @@ public record BrokerSessionConfig(
         }
     }
 
-    /** Creates a configuration with a fixed list of usable directories, and a listener at the advertised address. */
-    public BrokerSessionConfig(
-            BrokerId broker,
-            Supplier<UUID> incarnations,
-            BrokerAddress address,
-            List<DirectoryId> directories,
-            String clusterId,
-            List<VoterAddress> voters,
-            Limits limits) {
-        this(
-                broker,
-                incarnations,
-                address,
-                () -> InetSocketAddress.createUnresolved(address.host(), address.port()),
-                () -> new Directories(directories, true),
-                clusterId,
-                voters,
-                false,
-                limits);
-    }
-
     /**
      * The log directories.
      *

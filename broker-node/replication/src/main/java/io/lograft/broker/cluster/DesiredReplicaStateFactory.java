@@ -199,7 +199,7 @@ final class DesiredReplicaStateFactory {
                 internal.filter(kind -> kind != InternalTopic.SCHEMAS).isPresent();
         LogConfig log = broker.with(topic);
         CleanupConfig cleanup = log.cleanup();
-        return log.withCleanup(new CleanupConfig(
+        return log.withCleanup(CleanupConfig.withoutHolds(
                 cleanup.deletes(),
                 cleanup.compacts(),
                 cleanup.retention(),

@@ -58,7 +58,7 @@ public record LogDirectoryAdminHandler(
     }
 
     private static Directory offline(String path, String id) {
-        return new Directory(path, id, State.OFFLINE, Map.of(), -1, -1);
+        return new Directory(path, id, State.OFFLINE, Map.of(), -1, -1, 0);
     }
 
     private static Directory online(LogDirectoryRegistry.Host host) {

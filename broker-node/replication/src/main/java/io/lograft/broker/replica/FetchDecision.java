@@ -16,10 +16,6 @@ public sealed interface FetchDecision {
      */
     record Committed(long highWatermark, long logStartOffset, int leaderEpoch, long lastStableOffset)
             implements FetchDecision {
-        /** Creates the decision for a log without open transactions. */
-        public Committed(long highWatermark, long logStartOffset, int leaderEpoch) {
-            this(highWatermark, logStartOffset, leaderEpoch, highWatermark);
-        }
 
         /** Returns the exclusive end of the readable range at this isolation level. */
         public long end(Isolation isolation) {

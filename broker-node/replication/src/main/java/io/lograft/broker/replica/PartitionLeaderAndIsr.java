@@ -34,32 +34,6 @@ public record PartitionLeaderAndIsr(
         CommitModes commitModes,
         ElectionState election) {
 
-    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
-    public PartitionLeaderAndIsr(
-            BrokerId self,
-            long selfBrokerEpoch,
-            Optional<BrokerId> leader,
-            int leaderEpoch,
-            int partitionEpoch,
-            List<Member> replicas,
-            int minimum,
-            FlushMode flushMode,
-            int lastUncleanEpoch) {
-        this(
-                self,
-                selfBrokerEpoch,
-                leader,
-                leaderEpoch,
-                partitionEpoch,
-                replicas,
-                minimum,
-                flushMode,
-                lastUncleanEpoch,
-                0,
-                CommitModes.COMMIT,
-                ElectionState.NONE);
-    }
-
     public PartitionLeaderAndIsr {
         replicas = List.copyOf(replicas);
         if (minimum < 1) {
@@ -79,10 +53,6 @@ public record PartitionLeaderAndIsr(
      */
     public record Member(
             BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible, boolean doubtful) {
-        /** Creates a member that is not doubtful. */
-        public Member(BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible) {
-            this(id, brokerEpoch, inSync, eligible, admissible, false);
-        }
 
         boolean countsInElections() {
             return inSync || eligible || doubtful;

@@ -400,7 +400,8 @@ public final class PartitionReplica {
         if (offset > log.logEndOffset()) {
             return refuseFetch(ErrorCode.OFFSET_OUT_OF_RANGE, outOfRange(offset), -1);
         }
-        return new FetchDecision.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
+        return new FetchDecision.Committed(
+                highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch(), highWatermark.offset());
     }
 
     /**
@@ -423,7 +424,8 @@ public final class PartitionReplica {
         if (code != ErrorCode.NONE) {
             return refuseFetch(code, leadershipMessage(clientLeaderEpoch), -1);
         }
-        return new FetchDecision.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
+        return new FetchDecision.Committed(
+                highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch(), highWatermark.offset());
     }
 
     /** The offset after the last record of this leader epoch or, where there is none, of the greatest below it. */

@@ -93,34 +93,6 @@ public sealed interface ReplicaEvent {
             implements ReplicaEvent {
         /** The value of {@code atOffset} for a batch that may get any offset. */
         public static final long AT_LOG_END = -1;
-
-        /** A batch that belongs to no transaction. */
-        public Produced(
-                long requestId,
-                BatchHeader header,
-                RequiredAcks acks,
-                long deadlineMs,
-                int clientLeaderEpoch,
-                SentSequences sequences,
-                long atOffset) {
-            this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, atOffset, null);
-        }
-
-        /** Creates the event for a non-transactional batch that is appended at the log end. */
-        public Produced(
-                long requestId,
-                BatchHeader header,
-                RequiredAcks acks,
-                long deadlineMs,
-                int clientLeaderEpoch,
-                SentSequences sequences) {
-            this(requestId, header, acks, deadlineMs, clientLeaderEpoch, sequences, AT_LOG_END);
-        }
-
-        /** Creates the event for a batch that was sent without additional sequence information. */
-        public Produced(long requestId, BatchHeader header, RequiredAcks acks, long deadlineMs, int clientLeaderEpoch) {
-            this(requestId, header, acks, deadlineMs, clientLeaderEpoch, SentSequences.NONE);
-        }
     }
 
     /**
@@ -192,29 +164,7 @@ public sealed interface ReplicaEvent {
             boolean osMode,
             long recordedLogStart,
             FollowerReadState readers)
-            implements ToLeader {
-        /** Creates the event for a follower that serves no consumers. */
-        public FollowerAcked(
-                BrokerId follower,
-                long streamId,
-                int leaderEpoch,
-                long number,
-                long logEndOffset,
-                long flushedOffset,
-                boolean osMode,
-                long recordedLogStart) {
-            this(
-                    follower,
-                    streamId,
-                    leaderEpoch,
-                    number,
-                    logEndOffset,
-                    flushedOffset,
-                    osMode,
-                    recordedLogStart,
-                    FollowerReadState.REFUSED);
-        }
-    }
+            implements ToLeader {}
 
     /** A follower no longer follows. */
     record UnfollowReceived(BrokerId follower, long streamId, long number) implements ToLeader {}
@@ -242,11 +192,7 @@ public sealed interface ReplicaEvent {
             int bytes,
             boolean streamWritable,
             boolean throttled)
-            implements ToLeader {
-        public Sent(BrokerId follower, long streamId, long number, long nextOffset, int bytes, boolean streamWritable) {
-            this(follower, streamId, number, nextOffset, bytes, streamWritable, false);
-        }
-    }
+            implements ToLeader {}
 
     // ---- on the follower's side, from the leader
 
@@ -274,29 +220,7 @@ public sealed interface ReplicaEvent {
             Object producers,
             long tombstonesGoneBelow,
             Object logState)
-            implements ToFollower {
-        /** Creates the event without the state of the leader's log. */
-        public FollowingReceived(
-                long streamId,
-                int leaderEpoch,
-                long number,
-                long truncateTo,
-                boolean startOver,
-                long highWatermark,
-                Object producers,
-                long tombstonesGoneBelow) {
-            this(
-                    streamId,
-                    leaderEpoch,
-                    number,
-                    truncateTo,
-                    startOver,
-                    highWatermark,
-                    producers,
-                    tombstonesGoneBelow,
-                    null);
-        }
-    }
+            implements ToFollower {}
 
     /** The leader refuses a Follow, or ends the following. */
     record FollowRefusedReceived(long streamId, long number, ErrorCode code, String message) implements ToFollower {}

@@ -26,7 +26,8 @@ public record ReplicaSettings(
         long followRetryMs,
         boolean readsFromFollowers) {
 
-    public static final ReplicaSettings DEFAULT = new ReplicaSettings(5_000, 1_000, 8 << 20, 1 << 20, 10_000, 500, 5);
+    public static final ReplicaSettings DEFAULT =
+            new ReplicaSettings(5_000, 1_000, 8 << 20, 1 << 20, 10_000, 500, 5, false);
 
     public ReplicaSettings {
         requirePositive("lagTimeMaxMs", lagTimeMaxMs);
@@ -36,26 +37,6 @@ public record ReplicaSettings(
         requirePositive("pendingRequestsMax", pendingRequestsMax);
         requirePositive("proposalRetryMs", proposalRetryMs);
         requirePositive("followRetryMs", followRetryMs);
-    }
-
-    /** Creates settings in which only leaders serve consumers. */
-    public ReplicaSettings(
-            long lagTimeMaxMs,
-            long streamlessTimeMaxMs,
-            int windowBytes,
-            int appendBytesMax,
-            int pendingRequestsMax,
-            long proposalRetryMs,
-            long followRetryMs) {
-        this(
-                lagTimeMaxMs,
-                streamlessTimeMaxMs,
-                windowBytes,
-                appendBytesMax,
-                pendingRequestsMax,
-                proposalRetryMs,
-                followRetryMs,
-                false);
     }
 
     public ReplicaSettings withReadsFromFollowers() {

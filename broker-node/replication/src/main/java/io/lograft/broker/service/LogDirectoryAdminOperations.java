@@ -37,16 +37,6 @@ public interface LogDirectoryAdminOperations {
             long usableBytes,
             long totalBytes,
             long reservedBytes) {
-        /** Describes a directory on a disk without reserved bytes. */
-        public Directory(
-                String path,
-                String id,
-                State state,
-                Map<PartitionId, Long> replicaBytes,
-                long usableBytes,
-                long totalBytes) {
-            this(path, id, state, replicaBytes, usableBytes, totalBytes, 0);
-        }
 
         /** Bytes of all replicas in it. */
         public long sizeBytes() {

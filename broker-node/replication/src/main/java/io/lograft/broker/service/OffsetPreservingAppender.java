@@ -118,6 +118,7 @@ public final class OffsetPreservingAppender {
                     options.leaderEpoch(),
                     SentSequences.NONE,
                     batch.baseOffset(),
+                    null,
                     (outcome, appendTimeMs) -> replies.take(outcome),
                     () -> {}));
         }

@@ -56,14 +56,7 @@ public final class ProduceBatchDispatcher {
             LocalReplicaRegistry partitions,
             PartitionLeaderLookup leaderLookup,
             EventLoopGroup codecs,
-            Supplier<ProduceSchemaValidation> schemas) {
-        /** Creates the environment of a broker on which no topic has schema validation. */
-        public Environment(LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
-            this(partitions, leaderLookup, codecs, () -> {
-                throw new IllegalStateException("this broker has no schema registry");
-            });
-        }
-    }
+            Supplier<ProduceSchemaValidation> schemas) {}
 
     /**
      * One batch as it came.
@@ -83,17 +76,6 @@ public final class ProduceBatchDispatcher {
             SentSequences sequences,
             Optional<String> producerUser,
             Optional<TransactionalBatchInfo.Records> transaction) {
-        /** A batch of a request without a transactional id. */
-        public Batch(
-                PartitionId partition,
-                ByteBuffer bytes,
-                RequiredAcks acks,
-                long timeoutMs,
-                int clientLeaderEpoch,
-                SentSequences sequences,
-                Optional<String> producerUser) {
-            this(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.empty());
-        }
 
         /** Returns a copy of this batch with a transactional id. */
         public Batch inTransaction(String transactionalId, TransactionProtocolVersion flow) {
@@ -123,9 +105,10 @@ public final class ProduceBatchDispatcher {
     private static final BatchFault CLOCK_JUMPED =
             new BatchFault(ErrorCode.BUSY, "the broker's clock has just jumped, so it cannot judge timestamps yet");
 
-    private static final Flow COMMITTED_WRITES = new Flow(Problem.WRITES_FAILING, "writes with acks=all");
-    private static final Flow TRANSACTIONAL_WRITES = new Flow(Problem.WRITES_FAILING, "writes in transactions");
-    private static final Flow OTHER_WRITES = new Flow(Problem.WRITES_FAILING, "writes without acks=all");
+    private static final Flow COMMITTED_WRITES = Flow.withoutOffset(Problem.WRITES_FAILING, "writes with acks=all");
+    private static final Flow TRANSACTIONAL_WRITES =
+            Flow.withoutOffset(Problem.WRITES_FAILING, "writes in transactions");
+    private static final Flow OTHER_WRITES = Flow.withoutOffset(Problem.WRITES_FAILING, "writes without acks=all");
 
     /** A batch with a shorter timeout may fail in a healthy cluster. */
     private static final long TRACKED_TIMEOUT_MS_MIN = 1_000;

@@ -30,8 +30,9 @@ public record ProduceRules(
     }
 
     /** Creates rules for a writable topic that allows records without a key. */
-    public ProduceRules(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
-        this(batchBytesMax, compression, timestamps, false, Optional.empty(), TopicSchemaValidationRules.NONE);
+    public static ProduceRules writable(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
+        return new ProduceRules(
+                batchBytesMax, compression, timestamps, false, Optional.empty(), TopicSchemaValidationRules.NONE);
     }
 
     /** Returns a copy that requires keys, for a compacted topic. */
@@ -46,7 +47,7 @@ public record ProduceRules(
 
     /** Creates rules that limit only the batch size. */
     public static ProduceRules of(int batchBytesMax) {
-        return new ProduceRules(batchBytesMax, CompressionRules.DEFAULTS, TimestampRules.ANY);
+        return ProduceRules.writable(batchBytesMax, CompressionRules.DEFAULTS, TimestampRules.ANY);
     }
 
     /**

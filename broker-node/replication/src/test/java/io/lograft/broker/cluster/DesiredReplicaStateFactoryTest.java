@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 
 /** A topic's own settings go before the broker's. */
 class DesiredReplicaStateFactoryTest {
-    private static final LogConfig BROKER = LogConfig.DEFAULTS.withCleanup(
-            new CleanupConfig(true, false, new RetentionConfig(1_000, 2_000), new CompactionConfig(0.3, 4, 50, 6)));
+    private static final LogConfig BROKER = LogConfig.DEFAULTS.withCleanup(CleanupConfig.withoutHolds(
+            true, false, new RetentionConfig(1_000, 2_000), CompactionConfig.ofUserTopic(0.3, 4, 50, 6)));
 
     @Test
     void theExpiryOfProducersFollowsAChangeAtRunTime() {
@@ -138,8 +138,8 @@ class DesiredReplicaStateFactoryTest {
                 "delete.retention.ms", "10");
         assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
                         .cleanup())
-                .isEqualTo(new CleanupConfig(
-                        true, true, new RetentionConfig(-1, 77), new CompactionConfig(0.25, 8, 9, 10)));
+                .isEqualTo(CleanupConfig.withoutHolds(
+                        true, true, new RetentionConfig(-1, 77), CompactionConfig.ofUserTopic(0.25, 8, 9, 10)));
     }
 
     @Test

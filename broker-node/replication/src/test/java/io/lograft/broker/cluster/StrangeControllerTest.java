@@ -92,7 +92,7 @@ final class StrangeControllerTest {
                 .build()
                 .start();
         session = new BrokerSession(
-                new BrokerSessionConfig(
+                BrokerSessionConfigFixture.withFixedDirectories(
                         new BrokerId(1),
                         UUID::randomUUID,
                         new BrokerAddress("127.0.0.1", server.getPort(), ""),

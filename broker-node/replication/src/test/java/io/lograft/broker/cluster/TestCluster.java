@@ -242,7 +242,7 @@ final class TestCluster implements AutoCloseable {
             node.services().forEach(builder::addService);
             server = builder.build().start();
             session = new BrokerSession(
-                    new BrokerSessionConfig(
+                    BrokerSessionConfigFixture.withFixedDirectories(
                             broker,
                             UUID::randomUUID,
                             new BrokerAddress("127.0.0.1", advertisedPortOfTheNext.orElseGet(server::getPort), ""),

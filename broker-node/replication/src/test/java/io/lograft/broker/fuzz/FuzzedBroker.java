@@ -12,10 +12,12 @@ import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsrFixture;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DesiredReplicaStateFixture;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -142,12 +144,12 @@ public final class FuzzedBroker implements AutoCloseable {
         long endOffset = follower.log().logEndOffset();
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(
-                1, leaderEpoch, FOLLOW_NUMBER, endOffset, false, endOffset, null, 0));
+                1, leaderEpoch, FOLLOW_NUMBER, endOffset, false, endOffset, null, 0, null));
         settle();
     }
 
     private void elect(BrokerId leader, int leaderEpoch, boolean isOtherInSync) {
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 SELF,
                 BROKER_EPOCH,
                 Optional.of(leader),
@@ -159,7 +161,7 @@ public final class FuzzedBroker implements AutoCloseable {
                 -1);
         BareHost.configure(
                 host,
-                new DesiredReplicaState(
+                DesiredReplicaStateFixture.unthrottled(
                         LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
         settle();
     }
@@ -174,7 +176,8 @@ public final class FuzzedBroker implements AutoCloseable {
         PartitionLeaderAndIsr configuration = spec(LED, SELF).configuration();
         registry.find(LED)
                 .orElseThrow()
-                .configure(new DesiredReplicaState(LED, name(LED), LogConfig.DEFAULTS, rules, configuration));
+                .configure(DesiredReplicaStateFixture.unthrottled(
+                        LED, name(LED), LogConfig.DEFAULTS, rules, configuration));
         settle();
     }
 
@@ -232,7 +235,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     private static DesiredReplicaState spec(PartitionId id, BrokerId leader) {
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 SELF,
                 BROKER_EPOCH,
                 Optional.of(leader),
@@ -242,7 +245,7 @@ public final class FuzzedBroker implements AutoCloseable {
                 1,
                 FlushMode.COMMIT,
                 -1);
-        return new DesiredReplicaState(
+        return DesiredReplicaStateFixture.withoutRemoteStorage(
                 id,
                 name(id),
                 LogConfig.DEFAULTS,
@@ -253,7 +256,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     private static PartitionLeaderAndIsr.Member member(BrokerId id, boolean isInSync) {
-        return new PartitionLeaderAndIsr.Member(id, BROKER_EPOCH, isInSync, false, true);
+        return new PartitionLeaderAndIsr.Member(id, BROKER_EPOCH, isInSync, false, true, false);
     }
 
     /** The replicas. */

@@ -9,10 +9,12 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
+import io.lograft.broker.replica.PartitionLeaderAndIsrFixture;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.DesiredReplicaStateFixture;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -115,7 +117,8 @@ final class DiskTroubleTest {
     }
 
     static DesiredReplicaState withLog(DesiredReplicaState spec, LogConfig log) {
-        return new DesiredReplicaState(spec.id(), spec.name(), log, spec.produce(), spec.configuration());
+        return DesiredReplicaStateFixture.unthrottled(
+                spec.id(), spec.name(), log, spec.produce(), spec.configuration());
     }
 
     @Test
@@ -190,14 +193,14 @@ final class DiskTroubleTest {
     static DesiredReplicaState ledBy(BrokerId leader, int epoch) {
         DesiredReplicaState first = spec(0, FlushMode.COMMIT);
         List<Member> members = List.of(
-                new Member(SELF, HostFixture.BROKER_EPOCH, true, false, true),
-                new Member(new BrokerId(2), 1, true, false, true));
-        return new DesiredReplicaState(
+                new Member(SELF, HostFixture.BROKER_EPOCH, true, false, true, false),
+                new Member(new BrokerId(2), 1, true, false, true, false));
+        return DesiredReplicaStateFixture.withoutRemoteStorage(
                 first.id(),
                 first.name(),
                 first.log(),
                 first.produce(),
-                new PartitionLeaderAndIsr(
+                PartitionLeaderAndIsrFixture.leaderAndIsr(
                         SELF,
                         HostFixture.BROKER_EPOCH,
                         Optional.of(leader),
@@ -224,7 +227,7 @@ final class DiskTroubleTest {
         ByteBuffer batch = batch(1_000);
         List<ProduceOutcome> outcomes = new ArrayList<>();
         runtime(partition)
-                .produce(new ProduceBatchRequest(
+                .produce(ProduceBatchRequestFixture.request(
                         batch,
                         BatchHeader.read(batch, 0),
                         RequiredAcks.ALL,
@@ -254,7 +257,7 @@ final class DiskTroubleTest {
     /** Returns the replica's spec for the next leader epoch, with this broker as the leader. */
     static DesiredReplicaState inNextEpoch(DesiredReplicaState spec) {
         PartitionLeaderAndIsr old = spec.configuration();
-        PartitionLeaderAndIsr next = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr next = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 old.self(),
                 old.selfBrokerEpoch(),
                 Optional.of(SELF),
@@ -264,22 +267,24 @@ final class DiskTroubleTest {
                 old.minimum(),
                 old.flushMode(),
                 old.lastUncleanEpoch());
-        return new DesiredReplicaState(spec.id(), spec.name(), spec.log(), spec.produce(), next);
+        return DesiredReplicaStateFixture.unthrottled(spec.id(), spec.name(), spec.log(), spec.produce(), next);
     }
 
     /** Led by this broker alone in the ISR. */
     static DesiredReplicaState spec(int partition, FlushMode flushMode) {
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 SELF,
                 7,
                 Optional.of(SELF),
                 0,
                 flushMode == FlushMode.OS ? 1 : 0,
-                List.of(new Member(SELF, 7, true, false, true), new Member(new BrokerId(2), 8, false, false, true)),
+                List.of(
+                        new Member(SELF, 7, true, false, true, false),
+                        new Member(new BrokerId(2), 8, false, false, true, false)),
                 1,
                 flushMode,
                 -1);
-        return new DesiredReplicaState(
+        return DesiredReplicaStateFixture.unthrottled(
                 id(partition),
                 new TopicPartition("orders", partition),
                 LogConfig.DEFAULTS,

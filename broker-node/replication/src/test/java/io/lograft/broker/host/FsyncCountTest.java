@@ -6,7 +6,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
@@ -123,7 +123,7 @@ final class FsyncCountTest {
             builder.append(1_000, null, new byte[1]);
             ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
             broker.running(spec)
-                    .produce(new ProduceBatchRequest(
+                    .produce(ProduceBatchRequestFixture.request(
                             batch,
                             BatchHeader.read(batch, 0),
                             RequiredAcks.ALL,

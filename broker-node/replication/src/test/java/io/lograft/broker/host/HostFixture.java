@@ -232,7 +232,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
                 ReplicaSettings.DEFAULT.withReadsFromFollowers(),
                 2,
                 new RetentionSchedule(300_000, isClockSound),
-                new JournalConfig(1 << 20));
+                JournalConfig.ofSize(1 << 20));
     }
 
     void pass(long ms) {

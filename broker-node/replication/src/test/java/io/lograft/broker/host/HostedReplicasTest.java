@@ -23,9 +23,11 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsrFixture;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DesiredReplicaStateFixture;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
@@ -96,19 +98,19 @@ final class HostedReplicasTest {
     /** The leader does not answer by itself. */
     private static DesiredReplicaState spec(String topic, int topicId, long brokerEpoch, boolean isInSync) {
         BrokerId leader = new BrokerId(2);
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 HostFixture.SELF,
                 brokerEpoch,
                 Optional.of(leader),
                 0,
                 0,
                 List.of(
-                        new PartitionLeaderAndIsr.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true),
-                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true)),
+                        new PartitionLeaderAndIsr.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true, false),
+                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true, false)),
                 1,
                 FlushMode.COMMIT,
                 -1);
-        return new DesiredReplicaState(
+        return DesiredReplicaStateFixture.unthrottled(
                 new PartitionId(new TopicId(1, topicId), 0),
                 new TopicPartition(topic, 0),
                 LogConfig.DEFAULTS,
@@ -117,7 +119,7 @@ final class HostedReplicasTest {
     }
 
     private static DesiredReplicaState leaderless(DesiredReplicaState spec) {
-        return new DesiredReplicaState(
+        return DesiredReplicaStateFixture.unthrottled(
                 spec.id(),
                 spec.name(),
                 spec.log(),
@@ -402,7 +404,8 @@ final class HostedReplicasTest {
         broker.releaseThreads();
         broker.running(OLD)
                 .deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.IN_SYNC, 2));
-        broker.running(OLD).deliver(new ReplicaEvent.FollowingReceived(1, 1, number + 1, 0, startsOver, 0, null, 0));
+        broker.running(OLD)
+                .deliver(new ReplicaEvent.FollowingReceived(1, 1, number + 1, 0, startsOver, 0, null, 0, null));
         broker.pass(0);
 
         assertThat(broker.running(OLD).log().logEndOffset()).isZero();
@@ -418,13 +421,13 @@ final class HostedReplicasTest {
         ReplicaRuntime follower = broker.running(OLD);
         long number = new LocalReplicaRegistry().firstFollowNumber(OLD.id());
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.CATCH_UP, 1));
-        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, 2, false, highWatermark, null, 0));
+        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, 2, false, highWatermark, null, 0, null));
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.IN_SYNC, 2));
         broker.pass(0);
 
         for (int attempt = 1; attempt <= 2; attempt++) {
             follower.deliver(new ReplicaEvent.FollowingReceived(
-                    1, 1, number + attempt, leaderLogStart, true, leaderLogStart, null, tombstonesGoneBelow));
+                    1, 1, number + attempt, leaderLogStart, true, leaderLogStart, null, tombstonesGoneBelow, null));
             broker.pass(1_000);
         }
 
@@ -831,7 +834,7 @@ final class HostedReplicasTest {
         long number = new LocalReplicaRegistry().firstFollowNumber(OLD.id());
         ReplicaRuntime follower = broker.running(OLD);
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.CATCH_UP, 1));
-        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0));
+        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0, null));
         return number;
     }
 
@@ -852,7 +855,7 @@ final class HostedReplicasTest {
 
     private static DesiredReplicaState behindALeader(boolean isInSync, int lastUncleanEpoch) {
         BrokerId leader = new BrokerId(2);
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = PartitionLeaderAndIsrFixture.leaderAndIsr(
                 HostFixture.SELF,
                 HostFixture.BROKER_EPOCH,
                 Optional.of(leader),
@@ -860,12 +863,12 @@ final class HostedReplicasTest {
                 isInSync ? 2 : 1,
                 List.of(
                         new PartitionLeaderAndIsr.Member(
-                                HostFixture.SELF, HostFixture.BROKER_EPOCH, isInSync, false, true),
-                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true)),
+                                HostFixture.SELF, HostFixture.BROKER_EPOCH, isInSync, false, true, false),
+                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true, false)),
                 1,
                 FlushMode.COMMIT,
                 lastUncleanEpoch);
-        return new DesiredReplicaState(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
+        return DesiredReplicaStateFixture.unthrottled(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
     }
 
     @Test

@@ -6,7 +6,9 @@ import io.lograft.broker.Founding;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsrFixture;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DesiredReplicaStateFixture;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
@@ -86,18 +88,18 @@ final class MetadataCopyKeeperTest {
                 0,
                 false,
                 false));
-        return new DesiredReplicaState(
+        return DesiredReplicaStateFixture.unthrottled(
                 new PartitionId(new TopicId(1, topicCount), 0),
                 new TopicPartition(name, 0),
                 LogConfig.DEFAULTS,
                 ProduceRules.of(1 << 20),
-                new PartitionLeaderAndIsr(
+                PartitionLeaderAndIsrFixture.leaderAndIsr(
                         HostFixture.SELF,
                         2,
                         Optional.empty(),
                         0,
                         0,
-                        List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, 2, true, false, true)),
+                        List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, 2, true, false, true, false)),
                         1,
                         FlushMode.COMMIT,
                         -1));

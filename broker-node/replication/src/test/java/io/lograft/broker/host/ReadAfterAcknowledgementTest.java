@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
@@ -30,7 +30,7 @@ final class ReadAfterAcknowledgementTest {
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
         List<Long> readableEnds = new ArrayList<>();
 
-        partition.produce(new ProduceBatchRequest(
+        partition.produce(ProduceBatchRequestFixture.request(
                 batch,
                 BatchHeader.read(batch, 0),
                 RequiredAcks.ALL,

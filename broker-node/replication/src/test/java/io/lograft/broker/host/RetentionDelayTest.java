@@ -10,7 +10,7 @@ import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaFileMaintenance.RetentionDelay;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -29,7 +29,7 @@ final class RetentionDelayTest {
 
     private static final long ON_TIME_MS = 5_000;
     private static final CleanupConfig EXPIRING =
-            new CleanupConfig(true, false, new RetentionConfig(1_000, -1), CompactionConfig.DEFAULTS);
+            CleanupConfig.withoutHolds(true, false, new RetentionConfig(1_000, -1), CompactionConfig.DEFAULTS);
     private static final CleanupConfig HELD = EXPIRING.with(new MirrorHoldConfig(0, 10 * WAIT_MS));
 
     private final HostFixture broker = new HostFixture();
@@ -50,7 +50,7 @@ final class RetentionDelayTest {
         partition = broker.running(spec);
         for (int i = 0; i < 2; i++) {
             ByteBuffer batch = DiskTroubleTest.batch(1_000);
-            assertThat(partition.produce(new ProduceBatchRequest(
+            assertThat(partition.produce(ProduceBatchRequestFixture.request(
                             batch,
                             BatchHeader.read(batch, 0),
                             RequiredAcks.ALL,

@@ -12,7 +12,7 @@ import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -64,7 +64,7 @@ final class WaitingForDiskTest {
         partition.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
         broker.registry.deliver(
                 WAITING.id(),
-                new ReplicaEvent.FollowingReceived(1, 10, number, 2, false, 2, null, 0),
+                new ReplicaEvent.FollowingReceived(1, 10, number, 2, false, 2, null, 0, null),
                 () -> endsAtRelease.add(partition.log().logEndOffset()));
         send(NEIGHBOUR);
         var stopped = partition.stop();
@@ -194,7 +194,7 @@ final class WaitingForDiskTest {
     private boolean send(DesiredReplicaState spec) {
         ByteBuffer batch = DiskTroubleTest.batch(1_000);
         boolean isTaken = broker.running(spec)
-                .produce(new ProduceBatchRequest(
+                .produce(ProduceBatchRequestFixture.request(
                         batch,
                         BatchHeader.read(batch, 0),
                         RequiredAcks.ALL,

@@ -103,7 +103,7 @@ class ComparedLogsTest {
                 2,
                 winner(),
                 new Member(broker(2), 102, false, false, false, true),
-                new Member(broker(3), 103, false, true, false));
+                new Member(broker(3), 103, false, true, false, false));
 
         f.follow(2, 1);
         f.follow(3, 1);
@@ -141,7 +141,7 @@ class ComparedLogsTest {
         configure(2, 2, doubtful(1), inSync(2), out(3));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, 7));
 
-        f.turn(new ReplicaEvent.FollowingReceived(7, 2, 1, 1, false, 0, null, 0));
+        f.turn(new ReplicaEvent.FollowingReceived(7, 2, 1, 1, false, 0, null, 0, null));
 
         assertThat(f.only(ReplicaEffect.ReportMissingRecords.class).highWatermark())
                 .isEqualTo(END);
@@ -164,7 +164,7 @@ class ComparedLogsTest {
     }
 
     private static Member inSync(int id) {
-        return new Member(broker(id), 100 + id, true, false, true);
+        return new Member(broker(id), 100 + id, true, false, true, false);
     }
 
     private static Member winner() {
@@ -176,7 +176,7 @@ class ComparedLogsTest {
     }
 
     private static Member out(int id) {
-        return new Member(broker(id), 100 + id, false, false, false);
+        return new Member(broker(id), 100 + id, false, false, false, false);
     }
 
     private void configure(int leader, int leaderEpoch, Member... members) {

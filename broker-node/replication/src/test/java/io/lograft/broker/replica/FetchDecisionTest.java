@@ -31,7 +31,7 @@ class FetchDecisionTest {
     }
 
     private static PartitionLeaderAndIsr withUncleanEpoch(PartitionLeaderAndIsr of, int lastUncleanEpoch) {
-        return new PartitionLeaderAndIsr(
+        return PartitionLeaderAndIsrFixture.leaderAndIsr(
                 of.self(),
                 of.selfBrokerEpoch(),
                 of.leader(),
@@ -64,7 +64,7 @@ class FetchDecisionTest {
     void fetch(long highWatermark, long offset, int epoch, int lastReadEpoch, ErrorCode expected) {
         FetchDecision verdict = leader(highWatermark).replica.checkFetch(offset, epoch, lastReadEpoch);
         if (expected == ErrorCode.NONE) {
-            assertThat(verdict).isEqualTo(new Committed(highWatermark, 2, 4));
+            assertThat(verdict).isEqualTo(new Committed(highWatermark, 2, 4, highWatermark));
         } else {
             assertThat(verdict).isInstanceOf(Refused.class);
             assertThat(((Refused) verdict).code()).isEqualTo(expected);
@@ -88,12 +88,12 @@ class FetchDecisionTest {
     @Test
     void theEndIsKnownOnceThisEpochsFirstOffsetIsReached() {
         assertThat(((Refused) leader(9).replica.checkEndOffset(-1)).code()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
-        assertThat(leader(10).replica.checkEndOffset(4)).isEqualTo(new Committed(10, 2, 4));
+        assertThat(leader(10).replica.checkEndOffset(4)).isEqualTo(new Committed(10, 2, 4, 10));
     }
 
     @Test
     void theLogStartIsAvailableBeforeTheEndIsKnown() {
-        assertThat(leader(9).replica.checkLeadership(4)).isEqualTo(new Committed(9, 2, 4));
+        assertThat(leader(9).replica.checkLeadership(4)).isEqualTo(new Committed(9, 2, 4, 9));
         assertThat(((Refused) leader(9).replica.checkLeadership(3)).code()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
     }
 

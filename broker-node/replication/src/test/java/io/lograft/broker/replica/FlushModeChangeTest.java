@@ -32,8 +32,8 @@ final class FlushModeChangeTest {
         f.inMode(FlushMode.COMMIT).metadata(f.configuration(1, 1, 1, 1, 2, 3));
         long request = f.produce(1, RequiredAcks.ALL);
         // A follower that has not heard of it yet.
-        f.turn(new ReplicaEvent.FollowerAcked(broker(2), 20, 1, 1, 2, 0, true, 0));
-        f.turn(new ReplicaEvent.FollowerAcked(broker(3), 30, 1, 1, 2, 2, true, 0));
+        f.turn(new ReplicaEvent.FollowerAcked(broker(2), 20, 1, 1, 2, 0, true, 0, FollowerReadState.REFUSED));
+        f.turn(new ReplicaEvent.FollowerAcked(broker(3), 30, 1, 1, 2, 2, true, 0, FollowerReadState.REFUSED));
         f.flush();
         assertThat(f.outcome(request)).isNull();
         f.ack(2, 1, 2, 2);

@@ -63,7 +63,7 @@ class FollowerProgressTest {
     @Test
     void theStateIsPrintedInOneLine() {
         follow(1);
-        follower.acknowledged(new ReplicaEvent.FollowerAcked(ID, 20, 1, 1, 4, 3, false, 0));
+        follower.acknowledged(new ReplicaEvent.FollowerAcked(ID, 20, 1, 1, 4, 3, false, 0, FollowerReadState.REFUSED));
         assertThat(follower).hasToString("follower 2 REPLICATING follow=1 stream=20 IN_SYNC flushed=3 logEnd=4 sent=5");
 
         follower.sendState().sending(0, 0, 0);
@@ -80,6 +80,7 @@ class FollowerProgressTest {
     }
 
     private void acknowledge(long offset) {
-        follower.acknowledged(new ReplicaEvent.FollowerAcked(ID, 20, 1, follower.number(), offset, offset, false, 0));
+        follower.acknowledged(new ReplicaEvent.FollowerAcked(
+                ID, 20, 1, follower.number(), offset, offset, false, 0, FollowerReadState.REFUSED));
     }
 }

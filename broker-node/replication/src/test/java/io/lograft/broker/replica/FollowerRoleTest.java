@@ -53,7 +53,7 @@ class FollowerRoleTest {
     }
 
     private static ReplicaEvent.FollowingReceived accepted(int epoch, long number, long truncateTo, long hw) {
-        return new ReplicaEvent.FollowingReceived(STREAM, epoch, number, truncateTo, false, hw, null, 0);
+        return new ReplicaEvent.FollowingReceived(STREAM, epoch, number, truncateTo, false, hw, null, 0, null);
     }
 
     @Test
@@ -130,10 +130,10 @@ class FollowerRoleTest {
         PartitionLeaderAndIsr now = f.configuration(2, 1, 1, 1, 2, 3);
         List<PartitionLeaderAndIsr.Member> members = now.replicas().stream()
                 .map(m -> m.id().equals(broker(1))
-                        ? new PartitionLeaderAndIsr.Member(m.id(), 500, m.inSync(), m.eligible(), m.admissible())
+                        ? new PartitionLeaderAndIsr.Member(m.id(), 500, m.inSync(), m.eligible(), m.admissible(), false)
                         : m)
                 .toList();
-        f.metadata(new PartitionLeaderAndIsr(
+        f.metadata(PartitionLeaderAndIsrFixture.leaderAndIsr(
                 now.self(), 500, now.leader(), 1, 1, members, now.minimum(), now.flushMode(), -1));
         assertThat(f.only(ReplicaEffect.SendFollow.class).number()).isEqualTo(2);
     }
@@ -142,7 +142,7 @@ class FollowerRoleTest {
     void metadataOfAFormerLifeLeaveItIdle() {
         ReplicaFixture f = new ReplicaFixture();
         PartitionLeaderAndIsr now = f.configuration(1, 1, 1, 1, 2, 3);
-        f.metadata(new PartitionLeaderAndIsr(
+        f.metadata(PartitionLeaderAndIsrFixture.leaderAndIsr(
                 now.self(),
                 500,
                 now.leader(),

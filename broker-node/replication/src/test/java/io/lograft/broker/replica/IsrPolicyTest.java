@@ -197,10 +197,12 @@ class IsrPolicyTest {
         f.ack(3, 1, 0, 0);
         PartitionLeaderAndIsr c = f.configuration(1, 1, 2, 1, 2, 3);
         List<PartitionLeaderAndIsr.Member> members = c.replicas().stream()
-                .map(m ->
-                        m.id().equals(broker(2)) ? new PartitionLeaderAndIsr.Member(m.id(), 900, true, false, true) : m)
+                .map(m -> m.id().equals(broker(2))
+                        ? new PartitionLeaderAndIsr.Member(m.id(), 900, true, false, true, false)
+                        : m)
                 .toList();
-        f.metadata(new PartitionLeaderAndIsr(c.self(), 101, c.leader(), 1, 2, members, 2, c.flushMode(), -1));
+        f.metadata(PartitionLeaderAndIsrFixture.leaderAndIsr(
+                c.self(), 101, c.leader(), 1, 2, members, 2, c.flushMode(), -1));
         f.ack(3, 1, 1, 1);
         f.ack(2, 1, 1, 1);
         assertThat(f.outcome(request)).isNull();

@@ -55,7 +55,7 @@ class LeaderRoleTest {
     void aFullStreamGetsNothingUntilItIsReady() {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.follow(2, 1);
-        f.on(new ReplicaEvent.Sent(broker(2), 20, 1, 0, 0, false));
+        f.on(new ReplicaEvent.Sent(broker(2), 20, 1, 0, 0, false, false));
         f.effects.clear();
         f.produce(1, RequiredAcks.ALL);
         assertThat(f.seen(ReplicaEffect.AppendTo.class)).isEmpty();

@@ -204,7 +204,9 @@ class QuorumCommitTest {
 
     private void configureWithinTheEpoch(int leader, Member third, FlushMode current, FlushMode wanted) {
         List<Member> members = List.of(
-                new Member(broker(1), 101, true, false, true), new Member(broker(2), 102, true, false, true), third);
+                new Member(broker(1), 101, true, false, true, false),
+                new Member(broker(2), 102, true, false, true, false),
+                third);
         f.metadata(new PartitionLeaderAndIsr(
                 broker(1),
                 101,

@@ -20,7 +20,7 @@ import java.util.Set;
  * does. Broker 1 is the one under test unless a test says otherwise; broker epochs are 100 + id.
  */
 final class ReplicaFixture {
-    static final ReplicaSettings SETTINGS = new ReplicaSettings(5_000, 1_000, 1_000, 500, 3, 500, 50);
+    static final ReplicaSettings SETTINGS = new ReplicaSettings(5_000, 1_000, 1_000, 500, 3, 500, 50, false);
 
     final SimLog log;
     final PartitionReplica replica;
@@ -66,9 +66,9 @@ final class ReplicaFixture {
             int leader, int leaderEpoch, int partitionEpoch, Set<Integer> isr, Set<Integer> eligible) {
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            members.add(new Member(broker(id), 100 + id, isr.contains(id), eligible.contains(id), true));
+            members.add(new Member(broker(id), 100 + id, isr.contains(id), eligible.contains(id), true, false));
         }
-        return new PartitionLeaderAndIsr(
+        return PartitionLeaderAndIsrFixture.leaderAndIsr(
                 broker(1),
                 101,
                 leader == 0 ? Optional.empty() : Optional.of(broker(leader)),
@@ -81,7 +81,7 @@ final class ReplicaFixture {
     }
 
     static PartitionLeaderAndIsr withLastUnclean(PartitionLeaderAndIsr c, int epoch) {
-        return new PartitionLeaderAndIsr(
+        return PartitionLeaderAndIsrFixture.leaderAndIsr(
                 c.self(),
                 c.selfBrokerEpoch(),
                 c.leader(),
@@ -95,7 +95,7 @@ final class ReplicaFixture {
 
     /** Returns a copy of the configuration with this broker fenced, and with the given minimum ISR size. */
     static PartitionLeaderAndIsr away(int broker, PartitionLeaderAndIsr c, int minimum) {
-        return new PartitionLeaderAndIsr(
+        return PartitionLeaderAndIsrFixture.leaderAndIsr(
                 c.self(),
                 c.selfBrokerEpoch(),
                 c.leader(),
@@ -107,7 +107,8 @@ final class ReplicaFixture {
                                 member.brokerEpoch(),
                                 member.inSync(),
                                 member.eligible(),
-                                member.id().value() != broker))
+                                member.id().value() != broker,
+                                false))
                         .toList(),
                 minimum,
                 c.flushMode(),
@@ -129,7 +130,7 @@ final class ReplicaFixture {
     ReplicaFixture following() {
         metadata(configuration(2, 1, 1, 1, 2, 3));
         turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.IN_SYNC, 7));
-        turn(new ReplicaEvent.FollowingReceived(7, 1, 1, log.logEndOffset(), false, 0, null, 0));
+        turn(new ReplicaEvent.FollowingReceived(7, 1, 1, log.logEndOffset(), false, 0, null, 0, null));
         effects.clear();
         return this;
     }
@@ -190,7 +191,7 @@ final class ReplicaFixture {
                         : batches.getLast().header().nextOffset();
                 int bytes =
                         batches.stream().mapToInt(b -> b.header().sizeBytes()).sum();
-                on(new ReplicaEvent.Sent(push.follower(), push.streamId(), push.number(), next, bytes, true));
+                on(new ReplicaEvent.Sent(push.follower(), push.streamId(), push.number(), next, bytes, true, false));
             }
             default -> {} // only looked at
         }
@@ -205,7 +206,15 @@ final class ReplicaFixture {
     long produce(SimBatch batch, RequiredAcks acks) {
         long id = nextRequestId++;
         requests.put(id, batch);
-        turn(new ReplicaEvent.Produced(id, batch.header(), acks, nowMs + 30_000, -1));
+        turn(new ReplicaEvent.Produced(
+                id,
+                batch.header(),
+                acks,
+                nowMs + 30_000,
+                -1,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                null));
         return id;
     }
 
@@ -215,7 +224,7 @@ final class ReplicaFixture {
         SimBatch batch = SimBatch.fromClient(-1, -1, -1, records, "p" + id);
         requests.put(id, batch);
         turn(new ReplicaEvent.Produced(
-                id, batch.header(), RequiredAcks.LEADER, nowMs + 30_000, -1, SentSequences.NONE, offset));
+                id, batch.header(), RequiredAcks.LEADER, nowMs + 30_000, -1, SentSequences.NONE, offset, null));
         return id;
     }
 
@@ -256,7 +265,8 @@ final class ReplicaFixture {
                 logEnd,
                 flushed,
                 flushMode == FlushMode.OS,
-                0));
+                0,
+                FollowerReadState.REFUSED));
     }
 
     /** Delivers an acknowledgement from a follower that has recorded the given log start offset. */
@@ -269,7 +279,8 @@ final class ReplicaFixture {
                 logEnd,
                 logEnd,
                 flushMode == FlushMode.OS,
-                recordedLogStart));
+                recordedLogStart,
+                FollowerReadState.REFUSED));
     }
 
     /** What the shell does some time after the log start moved. */

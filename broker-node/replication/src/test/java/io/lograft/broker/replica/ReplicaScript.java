@@ -204,7 +204,8 @@ final class ReplicaScript {
                 words.number(2),
                 words.number(3),
                 words.say("page cache"),
-                /* recordedLogStart= */ 0));
+                /* recordedLogStart= */ 0,
+                FollowerReadState.REFUSED));
     }
 
     // ---- what a follower hears
@@ -230,7 +231,8 @@ final class ReplicaScript {
                 words.say("start over"),
                 words.number(3),
                 /* producers= */ null,
-                /* tombstonesGoneBelow= */ 0));
+                /* tombstonesGoneBelow= */ 0,
+                null));
     }
 
     private void refuse(Words words) {

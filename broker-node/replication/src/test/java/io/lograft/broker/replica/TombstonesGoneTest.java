@@ -137,7 +137,8 @@ final class TombstonesGoneTest {
         ReplicaFixture f = new ReplicaFixture(log(0), 6);
         f.metadata(f.configuration(2, 2, 2, 1, 2, 3));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.IN_SYNC, STREAM));
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, highWatermark, null, tombstonesGoneBelow));
+        f.turn(new ReplicaEvent.FollowingReceived(
+                STREAM, 2, 1, 0, true, highWatermark, null, tombstonesGoneBelow, null));
         return f;
     }
 
@@ -147,7 +148,7 @@ final class TombstonesGoneTest {
         f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
         assertThat(f.only(ReplicaEffect.SendFollow.class).refilledBelow()).isZero();
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8, null));
         assertThat(f.only(ReplicaEffect.StartOverAt.class)).isEqualTo(new ReplicaEffect.StartOverAt(0, null, 8, false));
 
         // Interrupted, it says so, and goes on from another leader that lacks less.
@@ -155,7 +156,7 @@ final class TombstonesGoneTest {
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), ReplicationStreamKind.CATCH_UP, STREAM + 1));
         ReplicaEffect.SendFollow follow = f.seen(ReplicaEffect.SendFollow.class).getLast();
         assertThat(follow.refilledBelow()).isEqualTo(8);
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM + 1, 3, follow.number(), 0, false, 9, null, 5));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM + 1, 3, follow.number(), 0, false, 9, null, 5, null));
 
         // What comes from there may be what tombstones deleted that the first one lacked.
         f.metadata(f.configuration(2, 4, 4, Set.of(2, 3), Set.of()));
@@ -190,7 +191,7 @@ final class TombstonesGoneTest {
         ReplicaFixture f = new ReplicaFixture(log, 6);
         f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8, null));
         log.openTransactionAt(0);
 
         f.metadata(f.configuration(3, 3, 3, Set.of(2, 3), Set.of()));
@@ -216,7 +217,7 @@ final class TombstonesGoneTest {
         f.metadata(ReplicaFixture.withLastUnclean(f.configuration(2, 2, 2, Set.of(2), Set.of()), 2));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
 
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 12, false, 12, null, 0));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 12, false, 12, null, 0, null));
 
         assertThat(f.replica.highWatermark()).isEqualTo(10);
     }
@@ -229,11 +230,11 @@ final class TombstonesGoneTest {
         f.metadata(ReplicaFixture.withLastUnclean(f.configuration(2, 2, 2, Set.of(2), Set.of()), 2));
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
 
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 8, false, 8, null, 0));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 8, false, 8, null, 0, null));
         f.tickAt(f.nowMs + 1_000);
         ReplicaEffect.SendFollow again = f.seen(ReplicaEffect.SendFollow.class).getLast();
         assertThat(again.logEndOffset()).isZero();
-        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, again.number(), 0, false, 8, null, 0));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, again.number(), 0, false, 8, null, 0, null));
 
         assertThat(f.seen(ReplicaEffect.TruncateTo.class)).isEmpty();
         assertThat(f.seen(ReplicaEffect.StartOverAt.class)).hasSize(1);

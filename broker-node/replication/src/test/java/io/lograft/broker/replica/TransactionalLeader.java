@@ -65,7 +65,7 @@ final class TransactionalLeader {
     void leadAgain() {
         leaderEpoch++;
         List<PartitionLeaderAndIsr.Member> members =
-                List.of(new PartitionLeaderAndIsr.Member(SELF, 1, true, false, true));
+                List.of(new PartitionLeaderAndIsr.Member(SELF, 1, true, false, true, false));
         turn(new ReplicaEvent.MetadataChanged(new PartitionLeaderAndIsr(
                 SELF,
                 1,

@@ -203,6 +203,7 @@ class ProduceBatchDispatcherTest {
                             1_000,
                             -1,
                             SentSequences.NONE,
+                            Optional.empty(),
                             Optional.empty()),
                     (outcome, timeMs) -> outcomes.add(value
                             + switch (outcome) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProducedBatchValidatorTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final ProduceRules BROKER =
-            new ProduceRules(1 << 20, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS);
+            ProduceRules.writable(1 << 20, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS);
 
     private static ProducedBatchValidator check(String... topic) {
         return new ProducedBatchValidator(BROKER.with(settings(topic), false));

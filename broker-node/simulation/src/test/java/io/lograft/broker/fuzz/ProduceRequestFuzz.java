@@ -7,7 +7,6 @@ import io.lograft.broker.api.produce.ProduceBacklogLimiter;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryPlan;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
@@ -26,7 +25,7 @@ public final class ProduceRequestFuzz {
             try (FuzzedBroker broker = new FuzzedBroker()) {
                 ProduceServiceApi service = new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
-                                new ProduceBatchDispatcher.Environment(
+                                ProduceBatchDispatcherFixture.environment(
                                         broker.registry(), new NothingElse(), broker.loops()),
                                 new NothingElse(),
                                 LIMITS,

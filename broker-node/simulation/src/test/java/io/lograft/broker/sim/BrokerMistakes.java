@@ -6,6 +6,7 @@ import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLocation;
+import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -13,8 +14,12 @@ import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.HashMap;
@@ -65,11 +70,11 @@ final class BrokerMistakes {
         PartitionLeaderAndIsr known = spec.configuration();
         List<Member> members = known.replicas().stream()
                 .map(each -> each.id().equals(known.self())
-                        ? new Member(each.id(), each.brokerEpoch(), false, false, each.admissible())
+                        ? new Member(each.id(), each.brokerEpoch(), false, false, each.admissible(), false)
                         : each)
                 .toList();
         return new ReplicaLifecycleEvent.Wanted(
-                new DesiredReplicaState(
+                unthrottled(
                         spec.id(),
                         spec.name(),
                         spec.log(),
@@ -166,5 +171,24 @@ final class BrokerMistakes {
         boolean isRepeated = hasAskedToBeLetIn;
         hasAskedToBeLetIn = true;
         return isRepeated ? new BrokerSessionEffect.SendUnfence(List.of()) : effect;
+    }
+
+    /** Creates a specification without remote storage or throttled followers. */
+    private static DesiredReplicaState unthrottled(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration) {
+        return new DesiredReplicaState(
+                id,
+                name,
+                log,
+                produce,
+                configuration,
+                DesiredReplicaState.Joining.NONE,
+                false,
+                RemoteLogConfigAndRange.NONE,
+                OffsetGaps.NONE);
     }
 }

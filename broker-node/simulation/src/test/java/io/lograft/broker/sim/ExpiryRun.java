@@ -140,7 +140,7 @@ final class ExpiryRun implements SimTenant {
                 written.add(new Written(number, done.baseOffset(), sentMs, world.nowMs()));
             }
         };
-        leader.produce(new ProduceBatchRequest(
+        leader.produce(ProduceBatchRequestFixture.request(
                 batch, BatchHeader.read(batch, 0), RequiredAcks.ALL, 0, 2_000, -1, reply, () -> {}));
     }
 
@@ -270,11 +270,11 @@ final class ExpiryRun implements SimTenant {
                 Duration.ofMillis(PRODUCER_EXPIRY_MS),
                 usual.producerBudget(),
                 usual.timestamps(),
-                new CleanupConfig(
+                CleanupConfig.withoutHolds(
                         true,
                         compacts,
                         new RetentionConfig(RETENTION_MS, -1),
-                        new CompactionConfig(0.1, 0, Long.MAX_VALUE, 0)));
+                        CompactionConfig.ofUserTopic(0.1, 0, Long.MAX_VALUE, 0)));
     }
 
     @Override

@@ -157,6 +157,8 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
                 10_000,
                 leaderEpoch,
                 sent,
+                ReplicaEvent.Produced.AT_LOG_END,
+                null,
                 (outcome, appendTimeMs) -> answer.accept(outcome),
                 () -> {}));
     }

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 final class SimBrokerGroups implements SimCoordination {
     /** Offsets stay for as long as a run can last, whatever the clocks on the wall do. */
     private static final GroupCoordinatorSettings SETTINGS =
-            new GroupCoordinatorSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, Long.MAX_VALUE / 4);
+            GroupCoordinatorSettings.withDefaults(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, Long.MAX_VALUE / 4);
 
     private final SimCluster cluster;
     private final SimWorld world;

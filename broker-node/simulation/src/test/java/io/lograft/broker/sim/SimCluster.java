@@ -196,8 +196,8 @@ public final class SimCluster {
         this.hasNames = isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
         this.hasGroups = isPlain ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
         this.cleanup = compacts()
-                ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
-                : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
+                ? CleanupConfig.withoutHolds(world.chance(0.3), true, retention, eagerCompaction())
+                : CleanupConfig.withoutHolds(true, false, retention, CompactionConfig.DEFAULTS);
         this.transactions = hasTransactions() ? Optional.of(new SimTransactions(this)) : Optional.empty();
         this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.empty();
         this.tiering = workload.hasRemoteStorage() ? Optional.of(new SimTiering(this)) : Optional.empty();
@@ -205,7 +205,7 @@ public final class SimCluster {
 
     /** Tombstones expire sooner than most faults end, so followers miss them. */
     private CompactionConfig eagerCompaction() {
-        return new CompactionConfig(world.between(0, 5) / 10.0, 0, Long.MAX_VALUE, world.between(0, 2_000));
+        return CompactionConfig.ofUserTopic(world.between(0, 5) / 10.0, 0, Long.MAX_VALUE, world.between(0, 2_000));
     }
 
     /** Runs to the end; throws a {@link SimulationFailure} where something is broken. Returns what was done. */

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
@@ -65,7 +66,7 @@ public final class SimFront {
         PartitionLeaderLookup leaderLookup =
                 new OwnRacks(new MetadataImageLookup(() -> cluster.quorum().image()));
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        intakes = new ProduceBatchDispatcher.Environment(
+        intakes = ProduceBatchDispatcherFixture.environment(
                 registry,
                 leaderLookup,
                 process.threads().loops("codec", 1, process.machine().clock()));
@@ -114,7 +115,14 @@ public final class SimFront {
     private static ProduceBatchDispatcher.Batch batch(
             PartitionId partition, ByteBuffer bytes, int leaderEpoch, SentSequences sent) {
         return new ProduceBatchDispatcher.Batch(
-                partition, bytes, RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, sent, Optional.empty());
+                partition,
+                bytes,
+                RequiredAcks.ALL,
+                PRODUCE_TIMEOUT_MS,
+                leaderEpoch,
+                sent,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private void accept(ProduceBatchDispatcher.Batch batch, Consumer<ProduceOutcome> answer) {

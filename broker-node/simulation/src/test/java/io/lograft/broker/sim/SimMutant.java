@@ -123,8 +123,8 @@ final class SimMutant {
 
         private SentSequences seen(SentSequences sent) {
             return switch (mutation) {
-                case NAMED_GAP_NOT_SEEN -> new SentSequences(sent.first(), 0);
-                case NAMED_FIRST_NOT_SEEN -> new SentSequences(0, sent.previous());
+                case NAMED_GAP_NOT_SEEN -> SentSequences.ofNamedProducer(sent.first(), 0);
+                case NAMED_FIRST_NOT_SEEN -> SentSequences.ofNamedProducer(0, sent.previous());
                 default -> sent;
             };
         }
@@ -259,7 +259,8 @@ final class SimMutant {
                         member.brokerEpoch(),
                         member.inSync() && (join || proposed.contains(member.id())),
                         member.eligible(),
-                        member.admissible()))
+                        member.admissible(),
+                        false))
                 .toList();
         return new ReplicaEvent.MetadataChanged(changed(known, known.partitionEpoch() + 1, members, known.minimum()));
     }

@@ -202,7 +202,8 @@ final class SimNamedProducer {
             ByteBuffer bytes = ByteBuffer.wrap(batch.bytes().clone());
             long previous =
                     cluster.mutation() == Mutation.NAMED_GOES_ON_BEHIND_A_FAILURE ? 0 : batch.previousSequence();
-            SentSequences sent = new SentSequences(batch.hasSequenceGaps() ? batch.firstSequence() : 0, previous);
+            SentSequences sent =
+                    SentSequences.ofNamedProducer(batch.hasSequenceGaps() ? batch.firstSequence() : 0, previous);
             pipes.computeIfAbsent(broker, to -> cluster.network().pipe(client, to))
                     .send(() -> arrive(batch, copy, bytes, sent, broker, leaderEpoch));
             world.after(ANSWER_MS_MAX, () -> {

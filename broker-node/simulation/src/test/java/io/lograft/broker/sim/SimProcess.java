@@ -182,7 +182,7 @@ public final class SimProcess implements SimThreads.Processor {
                 // A few blocks fill a half, so that the journal is reused all the time, and often has no room.
                 cluster.hasJournals()
                         ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
-                        : new JournalConfig(0),
+                        : JournalConfig.ofSize(0),
                 writeBuffers(),
                 new BrokerReplicationStack.Maintenance(
                         2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub(), 1_000));

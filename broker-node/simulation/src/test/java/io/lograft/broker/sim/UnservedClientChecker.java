@@ -136,7 +136,7 @@ public final class UnservedClientChecker {
                         .observe());
             }
         }
-        return ClusterFindings.of(new HealthSnapshot(
+        return ClusterFindings.of(HealthSnapshot.basic(
                 Instant.ofEpochMilli(SimMachine.rightTimeMs(world)),
                 ClusterHealth.of(mistake.apply(snapshot.build())),
                 image.topics().stream().map(TopicImageDescriber::describe).toList()));

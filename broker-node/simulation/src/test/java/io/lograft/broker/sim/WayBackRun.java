@@ -173,11 +173,14 @@ final class WayBackRun {
         MirrorLocalOffsets here = deleted.contains(IN.topic())
                 ? MirrorLocalOffsets.NONE
                 : new MirrorLocalOffsets(
-                        List.of(new Offset(stage, IN, east.offset, 0)), new TreeMap<>(Map.of(IN, east.inputStart)));
+                        List.of(new Offset(stage, IN, east.offset, 0, false)),
+                        new TreeMap<>(Map.of(IN, east.inputStart)));
         SortedMap<String, GroupState> groups = new TreeMap<>();
         if (west.offset >= 0) {
             GroupState.Kind kind = stage.isQueue() ? GroupState.Kind.QUEUE : GroupState.Kind.CONSUMERS;
-            groups.put(stage.name(), new GroupState(true, Map.of(IN, new Position(west.offset, "")), kind));
+            groups.put(
+                    stage.name(),
+                    new GroupState(true, Map.of(IN, Position.atOffset(west.offset, "")), kind, Map.of(), Set.of()));
         }
         return MirrorReversalPlan.of(
                 new MirrorReversalPlan.Here(here, givenUp, givesUpRecords),
@@ -190,7 +193,7 @@ final class WayBackRun {
             Map<TopicPartition, LocalOffset> here =
                     east.offset < 0 || stage.isQueue() ? Map.of() : Map.of(IN, new LocalOffset(east.offset, false));
             new MirrorOffsetCommitPolicy(Duration.ofDays(7))
-                    .commits(stage.name(), Map.of(IN, new Position(west.offset, "")), here, Long.MAX_VALUE, 0)
+                    .commits(stage.name(), Map.of(IN, Position.atOffset(west.offset, "")), here, Long.MAX_VALUE, 0)
                     .values()
                     .forEach(position -> east.offset = position.offset());
         }

@@ -203,7 +203,8 @@ final class SubjectChangePlanner {
                             version.compatibility().get()));
         }
         SchemaRegistryWriteResult<SchemaVersion> result = decide(
-                version.position(), () -> new SchemaRegistrationRequest(name, definition).decide(registry, parser));
+                version.position(),
+                () -> new SchemaRegistrationRequest(name, definition, 0, 0).decide(registry, parser));
         int number = result.response().version();
         if (!result.records().isEmpty()) {
             add(ApplyStep.of(
@@ -257,7 +258,7 @@ final class SubjectChangePlanner {
     /** Plans the deletion, or returns why the registry refuses it. */
     private Optional<String> delete(SubjectName name) {
         try {
-            registry = registry.apply(new SchemaDeletionRequest(name, SchemaDeletionRequest.WHOLE_SUBJECT, false)
+            registry = registry.apply(new SchemaDeletionRequest(name, SchemaDeletionRequest.WHOLE_SUBJECT, false, false)
                     .decide(registry)
                     .records());
         } catch (SchemaRegistryException refused) {

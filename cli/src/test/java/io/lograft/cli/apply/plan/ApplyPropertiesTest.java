@@ -237,7 +237,7 @@ class ApplyPropertiesTest {
     }
 
     private static List<String> rightsOf(String user, AclEvaluator acls) {
-        CallerIdentity who = new CallerIdentity(user, CallerIdentity.Proof.TOKEN, "10.0.0.1");
+        CallerIdentity who = CallerIdentity.withoutExpiry(user, CallerIdentity.Proof.TOKEN, "10.0.0.1");
         List<String> rights = new ArrayList<>();
         for (String name : List.of("topic:a.1", "topic:a.2", "topic:b", "transactional-id:a", "cluster")) {
             for (Operation operation :

@@ -231,7 +231,7 @@ final class ModelCluster {
                 write(new SubjectConfigChange(SubjectName.parse(alter.name()), alter.changes(), true).decide(registry));
             case ApplyChange.RegisterSchema add -> {
                 SchemaRegistrationRequest request =
-                        new SchemaRegistrationRequest(SubjectName.parse(add.name()), add.definition());
+                        new SchemaRegistrationRequest(SubjectName.parse(add.name()), add.definition(), 0, 0);
                 assertThat(write(request.decide(registry, parser)).version()).isEqualTo(add.version());
             }
             case ApplyChange.DeleteSubject(String name) -> deleteVersion(name, SchemaDeletionRequest.WHOLE_SUBJECT);
@@ -251,7 +251,7 @@ final class ModelCluster {
     }
 
     void deleteVersion(String subject, int version) {
-        write(new SchemaDeletionRequest(SubjectName.parse(subject), version, false).decide(registry));
+        write(new SchemaDeletionRequest(SubjectName.parse(subject), version, false, false).decide(registry));
     }
 
     private <T> T write(SchemaRegistryWriteResult<T> result) {

@@ -100,6 +100,7 @@ final class BrokerConfigValues {
         return new ConfigException(List.of(new ConfigException.Fault(
                 key.key(),
                 key.key() + "=" + shown + " from " + setting.origin() + " " + fault,
-                "\"" + shown + "\" " + fault)));
+                "\"" + shown + "\" " + fault,
+                false)));
     }
 }

@@ -21,11 +21,7 @@ public final class ConfigException extends Exception {
      * @param advice the message without the key and its origin, used in a list
      * @param isUnknownName true if the value is well-formed, but has a host name that does not resolve now
      */
-    record Fault(String key, String text, String advice, boolean isUnknownName) {
-        Fault(String key, String text, String advice) {
-            this(key, text, advice, false);
-        }
-    }
+    record Fault(String key, String text, String advice, boolean isUnknownName) {}
 
     private final transient List<Fault> faults;
 

@@ -222,13 +222,16 @@ public final class ConfigLoader {
             unusableKafkaCount++;
             String advice = kafka.get().advice(text);
             faults.add(new ConfigException.Fault(
-                    written, written + " from " + origin + " is a setting of Kafka; " + advice, advice));
+                    written, written + " from " + origin + " is a setting of Kafka; " + advice, advice, false));
         } else {
             String advice = ConfigKeySuggester.nearest(name, KEYS.keySet())
                     .map(near -> "did you mean " + near + "?")
                     .orElse("config/broker.properties lists the keys");
             faults.add(new ConfigException.Fault(
-                    written, "unknown key " + written + " from " + origin + "; " + advice, "unknown; " + advice));
+                    written,
+                    "unknown key " + written + " from " + origin + "; " + advice,
+                    "unknown; " + advice,
+                    false));
         }
     }
 

@@ -176,7 +176,7 @@ public record KafkaServerProperties(
             if (isKnown && !JaasEntry.isSetting(name) && !name.matches(".*(password|secret|\\.key)")) {
                 SettingValueChecks.faultOf(value)
                         .ifPresent(fault -> faults.add(new ConfigException.Fault(
-                                name, name + " from " + origin + " cannot be used: " + fault, fault)));
+                                name, name + " from " + origin + " cannot be used: " + fault, fault, false)));
             }
         });
         if (!faults.isEmpty()) {

@@ -36,11 +36,6 @@ public record NetworkConfig(
         }
     }
 
-    /** Creates a configuration without Kafka listeners. */
-    public NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
-        this(grpc, raft, http, advertised, Map.of(), KafkaListenerConfig.NONE, Map.of(), Optional.empty());
-    }
-
     /** Reads the connection limits of these listeners. It looks up no host name, so an event loop may call it. */
     public ConnectionLimitsConfig connections(BrokerSettings settings) {
         return new ConnectionLimitsConfig(

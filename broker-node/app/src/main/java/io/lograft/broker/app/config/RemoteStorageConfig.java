@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.util.Map;
@@ -26,7 +27,8 @@ public record RemoteStorageConfig(
                 values.optional(RemoteStorageSettingTable.REMOTE_REGION),
                 values.optional(RemoteStorageSettingTable.REMOTE_CREDENTIALS),
                 values.optional(RemoteStorageSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
-                values.optional(RemoteStorageSettingTable.REMOTE_PROXY));
+                values.optional(RemoteStorageSettingTable.REMOTE_PROXY),
+                CloudStoreSettingNames.BROKER);
         Optional<String> fault = url.flatMap(cloud::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());

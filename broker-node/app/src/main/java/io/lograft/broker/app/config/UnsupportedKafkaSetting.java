@@ -12,6 +12,6 @@ import java.util.Optional;
  */
 public record UnsupportedKafkaSetting(String line, String fix, Optional<String> waivedBy) {
     ConfigException.Fault fault(String origin) {
-        return new ConfigException.Fault(line, line + " from " + origin + " cannot be kept: " + fix, fix);
+        return new ConfigException.Fault(line, line + " from " + origin + " cannot be kept: " + fix, fix, false);
     }
 }

@@ -21,14 +21,15 @@ public record FileSystemLogDirectory(Path path, OpenFileCache openFiles, DiskOpe
         implements ConfiguredLogDirectory {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    public FileSystemLogDirectory(Path path, OpenFileCache openFiles) {
-        this(path, openFiles, new DiskOperationTimer(Clock.SYSTEM::nowMs));
+    /** Creates a directory whose disk operations are timed by the system's clock. */
+    public static FileSystemLogDirectory withOwnTimer(Path path, OpenFileCache openFiles) {
+        return new FileSystemLogDirectory(path, openFiles, new DiskOperationTimer(Clock.SYSTEM::nowMs));
     }
 
     /** The directories share one limit of open files. */
     public static List<ConfiguredLogDirectory> of(List<Path> paths, OpenFileCache openFiles) {
         return paths.stream()
-                .<ConfiguredLogDirectory>map(path -> new FileSystemLogDirectory(path, openFiles))
+                .<ConfiguredLogDirectory>map(path -> FileSystemLogDirectory.withOwnTimer(path, openFiles))
                 .toList();
     }
 

@@ -143,7 +143,7 @@ public final class BrokerReadiness {
     public HealthAndMetricsEndpoints.State health() {
         String now = isBlocked() ? verdicts().collect(Collectors.joining("; ")) : fault;
         return new HealthAndMetricsEndpoints.State(
-                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + notesSuffix() : now);
+                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + notesSuffix() : now, Set.of());
     }
 
     /** Returns the result of {@link #readiness} without building its message, which is costly. */
@@ -165,7 +165,7 @@ public final class BrokerReadiness {
             return new HealthAndMetricsEndpoints.State(false, now, waits);
         }
         return new HealthAndMetricsEndpoints.State(
-                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + notesSuffix() : now);
+                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + notesSuffix() : now, Set.of());
     }
 
     /**
@@ -181,16 +181,16 @@ public final class BrokerReadiness {
             }
             String behind = lagging.get();
             if (!behind.isEmpty()) {
-                return new HealthAndMetricsEndpoints.State(false, behind);
+                return new HealthAndMetricsEndpoints.State(false, behind, Set.of());
             }
             hasBeenInSync = true;
         }
         String why = isCutOff ? "cut off from its cluster" : stopBlockedReason.get();
         if (!why.isEmpty()) {
-            return new HealthAndMetricsEndpoints.State(false, why);
+            return new HealthAndMetricsEndpoints.State(false, why, Set.of());
         }
         return new HealthAndMetricsEndpoints.State(
-                true, "broker " + broker + " has caught up since its start" + notesSuffix());
+                true, "broker " + broker + " has caught up since its start" + notesSuffix(), Set.of());
     }
 
     /**

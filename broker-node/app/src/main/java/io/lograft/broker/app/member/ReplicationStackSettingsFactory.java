@@ -46,7 +46,7 @@ public final class ReplicationStackSettingsFactory {
                 partitionLoops,
                 config.heap().plan().bytes(MemoryBudgetCategory.DISK_READS),
                 config.heap().account(MemoryBudgetCategory.DISK_READS),
-                new JournalConfig(settings.get(StorageSettingTable.JOURNAL_BYTES)),
+                JournalConfig.ofSize(settings.get(StorageSettingTable.JOURNAL_BYTES)),
                 WriteBufferConfig.of(config.heap().plan().bytes(MemoryBudgetCategory.WRITE_BUFFERS)),
                 maintenance(config, settings));
     }

@@ -123,7 +123,7 @@ public final class RemoteStorageWiring {
         // Readers have threads and a loop of their own, so that neither they nor uploads can hold the other up.
         reads = new RemoteLogReader(
                 new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
-                new RemoteLogReader.Sizes(
+                RemoteLogReader.Sizes.withUsualChunks(
                         memory.bytes(MemoryBudgetCategory.REMOTE_CACHE),
                         memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES)),
                 downloadThrottle,

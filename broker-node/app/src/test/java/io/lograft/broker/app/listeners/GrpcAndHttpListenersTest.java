@@ -15,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.KafkaListenerConfig;
 import io.lograft.broker.app.config.NetworkConfig;
 import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.security.SecurityWiring;
@@ -62,7 +63,12 @@ class GrpcAndHttpListenersTest {
     private final BrokerReadiness readiness = new BrokerReadiness(new BrokerId(1));
     private final HostPort anyPort = new HostPort("127.0.0.1", 0);
     private final GrpcAndHttpListeners endpoints = new GrpcAndHttpListeners(
-            new NetworkConfig(anyPort, anyPort, anyPort, anyPort), security, peers, metrics, readiness, broken -> {});
+            withoutKafkaListeners(anyPort, anyPort, anyPort, anyPort),
+            security,
+            peers,
+            metrics,
+            readiness,
+            broken -> {});
     private ManagedChannel channel;
 
     @BeforeEach
@@ -231,10 +237,10 @@ class GrpcAndHttpListenersTest {
     void aTakenPortIsNamedWithItsListener() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HostPort port = new HostPort("127.0.0.1", taken.getLocalPort());
-            assertThat(refusal(new NetworkConfig(port, anyPort, anyPort, anyPort)))
+            assertThat(refusal(withoutKafkaListeners(port, anyPort, anyPort, anyPort)))
                     .isEqualTo("listener grpc://" + port
                             + " cannot be opened: its port is in use by another program; set listeners");
-            assertThat(refusal(new NetworkConfig(anyPort, anyPort, port, anyPort)))
+            assertThat(refusal(withoutKafkaListeners(anyPort, anyPort, port, anyPort)))
                     .startsWith("listener http://" + port + " cannot be opened: its port is in use");
         }
     }
@@ -321,5 +327,12 @@ class GrpcAndHttpListenersTest {
         } catch (IOException | ConfigException impossible) {
             throw new AssertionError(impossible);
         }
+    }
+
+    /** Creates a configuration without Kafka listeners. */
+    private static NetworkConfig withoutKafkaListeners(
+            HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
+        return new NetworkConfig(
+                grpc, raft, http, advertised, Map.of(), KafkaListenerConfig.NONE, Map.of(), Optional.empty());
     }
 }

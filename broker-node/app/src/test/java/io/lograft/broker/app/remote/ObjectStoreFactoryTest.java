@@ -48,7 +48,7 @@ final class ObjectStoreFactoryTest {
             """)
     void eachCallSaysWhatIsWrongWithTheAddress(String url, String endpoint, String reason) {
         CloudStoreSettings access =
-                new CloudStoreSettings(Optional.of(endpoint), Optional.empty(), Optional.of("environment"));
+                CloudStoreSettings.pathStyle(Optional.of(endpoint), Optional.empty(), Optional.of("environment"));
 
         assertThatThrownBy(() -> ObjectStoreFactory.open(url, access).get("a"))
                 .hasMessageStartingWith(reason)

@@ -201,7 +201,7 @@ final class DeadLetterGuardTest {
         access.put(
                 AccessRule.allow("Role:billing", Operation.ALL, "topic:billing-*"),
                 RoleMember.ofGroup("billing", "/billing"));
-        Caller eve = new Caller(access.authorizer, TestAccess.withToken("eve", "/billing"), "", "Test", false);
+        Caller eve = Caller.uncounted(access.authorizer, TestAccess.withToken("eve", "/billing"), "", "Test", false);
 
         assertThat(set(eve, Map.of(TOPIC, "eve-letters")).message()).contains("both rights");
         assertThat(set(eve, Map.of(TOPIC, "billing-letters")).message()).isEmpty();

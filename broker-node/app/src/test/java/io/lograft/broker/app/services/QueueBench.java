@@ -10,6 +10,7 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -87,7 +88,14 @@ final class QueueBench {
                 .intake()
                 .accept(
                         new ProduceBatchDispatcher.Batch(
-                                to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
+                                to,
+                                batch,
+                                RequiredAcks.ALL,
+                                5_000,
+                                -1,
+                                SentSequences.NONE,
+                                Optional.empty(),
+                                Optional.empty()),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
@@ -98,8 +106,8 @@ final class QueueBench {
                 .queues()
                 .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
         List<Long> offsets = new ArrayList<>();
-        for (QueueAcquireResult got : cluster.await(
-                worker.acquire(new QueueAcquireRequest(List.of(partition), 1_000, 1 << 20, true, 3_000)))) {
+        for (QueueAcquireResult got : cluster.await(worker.acquire(
+                new QueueAcquireRequest(List.of(partition), 1_000, 1 << 20, true, 3_000, WorkerIsolation.UNKNOWN)))) {
             assertThat(got.message()).isEmpty();
             got.ranges()
                     .forEach(span ->
@@ -109,7 +117,8 @@ final class QueueBench {
             assertThat(cluster.await(worker.settle(
                             partition,
                             offsets.stream()
-                                    .map(offset -> new QueueSettlement(offset, offset, kind))
+                                    .map(offset ->
+                                            new QueueSettlement(offset, offset, kind, QueueSettlement.BY_POLICY, ""))
                                     .toList())))
                     .isEqualTo(QueueSettleResult.OK);
         }

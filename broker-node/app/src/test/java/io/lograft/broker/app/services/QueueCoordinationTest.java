@@ -13,6 +13,7 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -96,7 +97,14 @@ final class QueueCoordinationTest {
                 .intake()
                 .accept(
                         new ProduceBatchDispatcher.Batch(
-                                to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
+                                to,
+                                batch,
+                                RequiredAcks.ALL,
+                                5_000,
+                                -1,
+                                SentSequences.NONE,
+                                Optional.empty(),
+                                Optional.empty()),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
@@ -116,7 +124,8 @@ final class QueueCoordinationTest {
     }
 
     private CompletableFuture<List<QueueAcquireResult>> fetch(WorkerSession worker) {
-        return worker.acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 20_000));
+        return worker.acquire(
+                new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 20_000, WorkerIsolation.UNKNOWN));
     }
 
     private QueueLeasedRange take(WorkerSession worker) {
@@ -244,8 +253,8 @@ final class QueueCoordinationTest {
         produce("a");
         assertThat(notice).isDone();
 
-        List<QueueAcquireResult> taken =
-                cluster.await(told.acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 0)));
+        List<QueueAcquireResult> taken = cluster.await(told.acquire(
+                new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 0, WorkerIsolation.UNKNOWN)));
 
         assertThat(taken).flatMap(QueueAcquireResult::ranges).containsExactly(new QueueLeasedRange(0, 0, 1));
         cluster.pass(1_000);
@@ -266,8 +275,8 @@ final class QueueCoordinationTest {
         }
 
         List<PartitionId> served = IntStream.range(0, workers)
-                .mapToObj(number ->
-                        worker("worker" + number).acquire(new QueueAcquireRequest(led, 1, 1 << 20, true, 20_000)))
+                .mapToObj(number -> worker("worker" + number)
+                        .acquire(new QueueAcquireRequest(led, 1, 1 << 20, true, 20_000, WorkerIsolation.UNKNOWN)))
                 .map(response -> cluster.await(response).getFirst().partition())
                 .toList();
 
@@ -310,8 +319,8 @@ final class QueueCoordinationTest {
         cluster.pass(5_000);
         produce("a");
 
-        List<QueueAcquireResult> answer =
-                cluster.await(worker("one").acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 0)));
+        List<QueueAcquireResult> answer = cluster.await(worker("one")
+                .acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 0, WorkerIsolation.UNKNOWN)));
 
         assertThat(answer.getFirst().ranges()).containsExactly(new QueueLeasedRange(0, 0, 1));
     }
@@ -326,8 +335,10 @@ final class QueueCoordinationTest {
         cluster.restartAll();
         status();
 
-        CompletableFuture<QueueSettleResult> settled =
-                worker("one").settle(partition, List.of(new QueueSettlement(0, 0, QueueSettlement.Kind.ACCEPT)));
+        CompletableFuture<QueueSettleResult> settled = worker("one")
+                .settle(
+                        partition,
+                        List.of(new QueueSettlement(0, 0, QueueSettlement.Kind.ACCEPT, QueueSettlement.BY_POLICY, "")));
         cluster.pass(500);
 
         assertThat(settled).isNotDone();
@@ -410,7 +421,7 @@ final class QueueCoordinationTest {
         WorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT);
 
-        run(partition, new QueuePartitionAdminOperation.Reset(0));
+        run(partition, QueuePartitionAdminOperation.Reset.toOffset(0));
         assertThat(take(worker)).isEqualTo(new QueueLeasedRange(0, 0, 1));
         assertThat(cluster.await(elsewhere().delete(QUEUE, Optional.empty())).topics())
                 .containsExactly("orders");
@@ -545,8 +556,8 @@ final class QueueCoordinationTest {
                 .queues()
                 .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
 
-        List<QueueAcquireResult> got =
-                cluster.await(after.acquire(new QueueAcquireRequest(List.of(recreated), 9, 1 << 20, true, 20_000)));
+        List<QueueAcquireResult> got = cluster.await(after.acquire(
+                new QueueAcquireRequest(List.of(recreated), 9, 1 << 20, true, 20_000, WorkerIsolation.UNKNOWN)));
         assertThat(got.getFirst().ranges()).containsExactly(new QueueLeasedRange(0, 0, 1));
     }
 
@@ -607,7 +618,7 @@ final class QueueCoordinationTest {
 
         assertThat(cluster.await(fetch(worker("one"))).getFirst().message()).contains("its own dead letters");
         for (QueuePartitionAdminOperation addition :
-                List.of(new QueuePartitionAdminOperation.Start(), new QueuePartitionAdminOperation.Reset(0))) {
+                List.of(new QueuePartitionAdminOperation.Start(), QueuePartitionAdminOperation.Reset.toOffset(0))) {
             assertThat(cluster.await(elsewhere().command(QUEUE, partition, addition))
                             .message())
                     .contains("its own dead-letter topic");

@@ -101,7 +101,7 @@ final class QueueRedriveTest {
         assertThat(committed).containsEntry(letters, new RedrivePositions.GroupOffset(600, true));
 
         committed.clear();
-        bench.run(orders, new QueuePartitionAdminOperation.Reset(600));
+        bench.run(orders, QueuePartitionAdminOperation.Reset.toOffset(600));
         cluster.restartAll();
         kill(orders, 1);
 
@@ -149,7 +149,7 @@ final class QueueRedriveTest {
         cluster.pass(100);
         redrive();
         assertThat(accept(orders)).hasSize(3);
-        bench.run(orders, new QueuePartitionAdminOperation.Reset(3));
+        bench.run(orders, QueuePartitionAdminOperation.Reset.toOffset(3));
 
         late.complete(null);
 
@@ -286,7 +286,7 @@ final class QueueRedriveTest {
         assertThat(redriveChosen(3L, 400L, 599L)).isEqualTo(3);
         assertThat(accept(orders)).containsExactly(3L, 400L, 599L);
 
-        bench.run(orders, new QueuePartitionAdminOperation.Reset(600));
+        bench.run(orders, QueuePartitionAdminOperation.Reset.toOffset(600));
         cluster.restartAll();
         assertThat(redriveChosen(2L, 3L)).isEqualTo(1);
         assertThat(accept(orders)).containsExactly(2L);

@@ -123,8 +123,11 @@ final class TransactionCoordinationTest {
                     coordinator.end(ID, producer, round == 2 ? Outcome.ABORT : Outcome.COMMIT, flow, NO_CONNECTION));
         }
         assertThat(stableOffsets()).containsOnly(6L);
-        GroupReply offsets = cluster.await(
-                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
+        GroupReply offsets = cluster.await(groupLeader()
+                .groups()
+                .handle(
+                        new GroupRequest.FetchOffsets(GROUP, GroupRequest.MemberRef.OUTSIDER),
+                        new CompletableFuture<>()));
         assertThat(((GroupReply.Offsets) offsets)
                         .offsets()
                         .get(partitions.getFirst())
@@ -241,8 +244,11 @@ final class TransactionCoordinationTest {
         cluster.pass(1_000);
         assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
         assertThat(stableOffsets()).containsOnly(2L);
-        GroupReply offsets = cluster.await(
-                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
+        GroupReply offsets = cluster.await(groupLeader()
+                .groups()
+                .handle(
+                        new GroupRequest.FetchOffsets(GROUP, GroupRequest.MemberRef.OUTSIDER),
+                        new CompletableFuture<>()));
         assertThat(((GroupReply.Offsets) offsets).offsets()).isEmpty();
     }
 
@@ -438,7 +444,14 @@ final class TransactionCoordinationTest {
                 .intake()
                 .accept(
                         request.apply(new ProduceBatchDispatcher.Batch(
-                                id, bytes, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty())),
+                                id,
+                                bytes,
+                                RequiredAcks.ALL,
+                                5_000,
+                                -1,
+                                SentSequences.NONE,
+                                Optional.empty(),
+                                Optional.empty())),
                         (outcome, timeMs) -> code.complete(
                                 outcome instanceof ProduceOutcome.Refused refused ? refused.code() : ErrorCode.NONE));
         return code;
@@ -460,7 +473,8 @@ final class TransactionCoordinationTest {
         GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
                 GROUP,
                 GroupRequest.MemberRef.OUTSIDER,
-                List.of(new GroupRequest.OffsetCommit(partitions.getFirst(), offset, -1, "")));
+                List.of(new GroupRequest.OffsetCommit(partitions.getFirst(), offset, -1, "")),
+                GroupRequest.CommitRules.NATIVE);
         return cluster.await(groupLeader().transactions().commitOffsets(ID, producer, flow, commit));
     }
 

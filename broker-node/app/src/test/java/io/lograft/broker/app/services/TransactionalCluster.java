@@ -35,12 +35,15 @@ import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
+import io.lograft.broker.replica.CommitModes;
+import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
@@ -75,6 +78,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -211,7 +215,7 @@ final class TransactionalCluster implements Clock {
                         registry,
                         () -> CompletableFuture.completedFuture(++lastProducerId),
                         metadata::image),
-                new ProduceBatchDispatcher(new ProduceBatchDispatcher.Environment(registry, none, loops), 0, () -> {}),
+                new ProduceBatchDispatcher(environment(registry, none, loops), 0, () -> {}),
                 queues(self, registry));
     }
 
@@ -231,7 +235,7 @@ final class TransactionalCluster implements Clock {
                                 queue -> CompletableFuture.completedFuture(queueAbsence)),
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new BrokerQueueService.Local(
-                        new ProduceBatchDispatcher.Environment(registry, facts, loops),
+                        environment(registry, facts, loops),
                         new PartitionFetchCursorFactory(
                                 registry,
                                 facts,
@@ -312,17 +316,17 @@ final class TransactionalCluster implements Clock {
         PartitionImage partition = metadata.image().partition(id).orElseThrow();
         BrokerId leader = new BrokerId(partition.leader());
         List<PartitionLeaderAndIsr.Member> replicas =
-                List.of(new PartitionLeaderAndIsr.Member(leader, 1, true, false, true));
-        return new DesiredReplicaState(
+                List.of(new PartitionLeaderAndIsr.Member(leader, 1, true, false, true, false));
+        return withoutRemoteStorage(
                 id,
                 new TopicPartition(topic.name(), id.partition()),
                 RetentionSettingTable.RETENTION_MS
                         .ofTopic(topic.configs())
-                        .map(ms -> LogConfig.DEFAULTS.withCleanup(
-                                new CleanupConfig(true, false, new RetentionConfig(ms, -1), CompactionConfig.DEFAULTS)))
+                        .map(ms -> LogConfig.DEFAULTS.withCleanup(CleanupConfig.withoutHolds(
+                                true, false, new RetentionConfig(ms, -1), CompactionConfig.DEFAULTS)))
                         .orElse(LogConfig.DEFAULTS),
                 ProduceRules.of(1 << 20),
-                new PartitionLeaderAndIsr(
+                leaderAndIsr(
                         leader, 1, Optional.of(leader), partition.leaderEpoch(), 1, replicas, 1, FlushMode.COMMIT, -1),
                 DesiredReplicaState.Joining.NONE,
                 topic.internalTopic().isPresent());
@@ -497,5 +501,60 @@ final class TransactionalCluster implements Clock {
                 server.onHalfClose();
             }
         }
+    }
+
+    /** Creates the environment of a broker on which no topic has schema validation. */
+    private static ProduceBatchDispatcher.Environment environment(
+            LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
+        return new ProduceBatchDispatcher.Environment(partitions, leaderLookup, codecs, () -> {
+            throw new IllegalStateException("this broker has no schema registry");
+        });
+    }
+
+    /** Creates a specification without remote storage. */
+    private static DesiredReplicaState withoutRemoteStorage(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration,
+            DesiredReplicaState.Joining joining,
+            boolean isInternal) {
+        return new DesiredReplicaState(
+                id,
+                name,
+                log,
+                produce,
+                configuration,
+                joining,
+                isInternal,
+                RemoteLogConfigAndRange.NONE,
+                OffsetGaps.NONE);
+    }
+
+    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
+    private static PartitionLeaderAndIsr leaderAndIsr(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<PartitionLeaderAndIsr.Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        return new PartitionLeaderAndIsr(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0,
+                CommitModes.COMMIT,
+                ElectionState.NONE);
     }
 }

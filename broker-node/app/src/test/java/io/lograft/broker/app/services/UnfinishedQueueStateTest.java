@@ -47,8 +47,10 @@ final class UnfinishedQueueStateTest {
         assertThat(ofPoint).containsExactly(ofMirror);
 
         bench.produce(jobs, List.of("new"));
-        bench.run(jobs, new QueuePartitionAdminOperation.Reset(0));
-        bench.run(jobs, new QueuePartitionAdminOperation.Reset(ofMirror));
+        bench.run(jobs, QueuePartitionAdminOperation.Reset.toOffset(0));
+        bench.run(
+                jobs,
+                new QueuePartitionAdminOperation.Reset(ofMirror, QueuePartitionAdminOperation.Reset.Cause.OPERATOR));
         bench.cluster.restartAll();
 
         assertThat(bench.work(jobs, QueueSettlement.Kind.ACCEPT)).containsExactly(602L);

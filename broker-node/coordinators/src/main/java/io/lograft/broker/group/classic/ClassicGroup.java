@@ -213,7 +213,8 @@ public final class ClassicGroup implements Group {
                 rebalance.protocolType(),
                 rebalance.generationId(),
                 rebalance.protocolName(),
-                described);
+                described,
+                List.of());
     }
 
     private GroupOverview.Member describe(ClassicMember member) {

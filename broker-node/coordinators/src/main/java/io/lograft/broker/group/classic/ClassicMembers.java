@@ -217,7 +217,8 @@ final class ClassicMembers {
                         member.timeouts(),
                         member.protocols(),
                         assignments.getOrDefault(member.id(), OpaqueBytes.EMPTY),
-                        member.joinedAtMs()))
+                        member.joinedAtMs(),
+                        0))
                 .toList();
     }
 

@@ -103,7 +103,7 @@ final class ClassicMemberHandler {
                                 given.clientHost())
                         : former.orElseThrow().identity(),
                 JoinGroupValidator.resolved(request.timeouts(), context.settings()),
-                new GroupMemberSubscription("", List.copyOf(offer.topics()), ""),
+                new GroupMemberSubscription("", List.copyOf(offer.topics()), "", ""),
                 former.map(ConsumerMemberState::memberEpoch).orElse(0),
                 isNew ? context.wallMs() : former.orElseThrow().joinedAtMs(),
                 former.map(ConsumerMemberState::holdings).orElse(CurrentAssignment.NONE),

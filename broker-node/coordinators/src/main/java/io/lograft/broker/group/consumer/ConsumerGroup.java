@@ -278,7 +278,8 @@ public final class ConsumerGroup implements Group {
                 "consumer",
                 membership.epoch(),
                 membership.assignorName(),
-                membership.members().view().stream().map(this::describe).toList());
+                membership.members().view().stream().map(this::describe).toList(),
+                List.of());
     }
 
     private String state() {

@@ -11,6 +11,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.model.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -183,7 +184,8 @@ final class ConsumerGroupHeartbeatHandler {
                 ConsumerHeartbeat.JOINING,
                 context.wallMs(),
                 CurrentAssignment.NONE,
-                false);
+                false,
+                List.of());
     }
 
     /** Builds the member's state from the request, keeping its earlier assignment and epoch. */
@@ -196,7 +198,8 @@ final class ConsumerGroupHeartbeatHandler {
                 before.memberEpoch(),
                 context.wallMs(),
                 before.holdings(),
-                false);
+                false,
+                List.of());
     }
 
     private static GroupMemberTimeouts timeouts(GroupMemberTimeouts requested, GroupCoordinatorSettings settings) {
@@ -229,7 +232,8 @@ final class ConsumerGroupHeartbeatHandler {
                         state.memberEpoch(),
                         state.joinedAtMs(),
                         state.holdings(),
-                        true),
+                        true,
+                        List.of()),
                 context);
         renewSession(member, context);
         earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.heartbeatReply(member)));
@@ -284,7 +288,8 @@ final class ConsumerGroupHeartbeatHandler {
                 state.memberEpoch(),
                 state.joinedAtMs(),
                 MemberReconciliationRules.releaseRevoked(state.holdings(), request.owned()),
-                false);
+                false,
+                List.of());
     }
 
     private void respond(long requestId, ConsumerHeartbeat request, ConsumerGroupMember member, GroupContext context) {

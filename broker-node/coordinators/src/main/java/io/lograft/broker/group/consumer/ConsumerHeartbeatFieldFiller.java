@@ -37,7 +37,8 @@ final class ConsumerHeartbeatFieldFiller {
                         pattern,
                         pattern.isEmpty() ? "" : request.subscription().reader()),
                 source.apply(Part.OWNED).owned(),
-                request.maxWaitMs());
+                request.maxWaitMs(),
+                Set.of());
     }
 
     /** Derives a heartbeat from the durable state. The member owns revoked partitions until it reports otherwise. */
@@ -46,6 +47,13 @@ final class ConsumerHeartbeatFieldFiller {
         owned.addAll(member.revoking());
         var state = member.state();
         return new ConsumerHeartbeat(
-                groupId, state.identity(), state.memberEpoch(), state.timeouts(), state.subscription(), owned, 0);
+                groupId,
+                state.identity(),
+                state.memberEpoch(),
+                state.timeouts(),
+                state.subscription(),
+                owned,
+                0,
+                Set.of());
     }
 }

@@ -252,7 +252,8 @@ public final class ShareGroup implements Group {
                 "share",
                 epoch,
                 "simple",
-                oldestFirst().stream().map(this::describe).toList());
+                oldestFirst().stream().map(this::describe).toList(),
+                List.of());
     }
 
     private GroupOverview.Member describe(ShareMemberState member) {
@@ -267,7 +268,7 @@ public final class ShareGroup implements Group {
                 partitions.stream()
                         .map(partition -> new GroupRecord.HeldPartition(partition, member.joinedAtMs()))
                         .toList(),
-                new GroupMemberSubscription("", member.topics(), ""),
+                new GroupMemberSubscription("", member.topics(), "", ""),
                 partitions);
     }
 

@@ -125,7 +125,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
         boolean isRemote = offset < partition.log().logStartOffset();
         int bytes = isRemote || cache.hasBatchEndingAt(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         FetchStartPosition start =
-                new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);
+                new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation, "");
         PartitionFetchCursor cursor =
                 context.local().reader().openBlocking(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();

@@ -297,7 +297,7 @@ final class QueuePartitionLeadership {
     }
 
     private Flow flow(String requests) {
-        return new Flow(Problem.QUEUES_FAILING, requests + " of the state of queue '" + queue + "'");
+        return Flow.withoutOffset(Problem.QUEUES_FAILING, requests + " of the state of queue '" + queue + "'");
     }
 
     <T> void when(CompletableFuture<T> response, Consumer<T> step) {

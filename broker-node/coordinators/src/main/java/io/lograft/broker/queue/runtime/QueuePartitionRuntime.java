@@ -76,8 +76,8 @@ final class QueuePartitionRuntime {
         core.loadRedriven(RedriveProgressCodec.progress(loaded.stored().getRedrivenList()));
         writer = new QueueStateWriter(term, core, loaded.stored(), wake);
         deadLetters = new DeadLetterWriter(term, core, loaded.stored().getIncarnation(), wake);
-        letterFlow = new Flow(Problem.QUEUES_FAILING, "dead letters of queue '" + term.queue + "'");
-        jobFlow = new Flow(Problem.QUEUES_FAILING, "records of queue '" + term.queue + "'");
+        letterFlow = Flow.withoutOffset(Problem.QUEUES_FAILING, "dead letters of queue '" + term.queue + "'");
+        jobFlow = Flow.withoutOffset(Problem.QUEUES_FAILING, "records of queue '" + term.queue + "'");
         formerLeasesEndMs = loaded.isTakenOver() ? term.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
         formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? QueueStateWriter.LEADERSHIP_PROOF_MS : 0);
         leasesFromMs = formerProofEndMs;

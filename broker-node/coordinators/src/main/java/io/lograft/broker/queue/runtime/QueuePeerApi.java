@@ -106,6 +106,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
                 DEAD_LETTERS_WITHIN_MS,
                 -1,
                 SentSequences.NONE,
+                Optional.empty(),
                 Optional.empty());
         new ProduceBatchDispatcher(context.local().intakes(), request.getPartition(), () -> {})
                 .accept(

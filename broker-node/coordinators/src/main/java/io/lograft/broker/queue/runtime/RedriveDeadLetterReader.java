@@ -11,6 +11,7 @@ import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
@@ -94,7 +95,7 @@ final class RedriveDeadLetterReader {
     private void find(OffsetLookupQuery.Position position, int leaderEpoch, Consumer<OffsetLookupResult.Found> then) {
         context.local()
                 .offsets()
-                .find(new OffsetLookupQuery(partition, leaderEpoch, position))
+                .find(new OffsetLookupQuery(partition, leaderEpoch, position, Isolation.UNCOMMITTED))
                 .thenAccept(finding -> loop.execute(() -> {
                     switch (finding) {
                         case OffsetLookupResult.Found offset -> then.accept(offset);
@@ -108,8 +109,8 @@ final class RedriveDeadLetterReader {
         if (offset >= found.getEndOffset()) {
             finishAtEnd();
         } else if (!result.isDone()) {
-            FetchStartPosition start =
-                    new FetchStartPosition(offset, latest.leaderEpoch(), -1, FetchStartPosition.Style.REQUEST);
+            FetchStartPosition start = new FetchStartPosition(
+                    offset, latest.leaderEpoch(), -1, FetchStartPosition.Style.REQUEST, Isolation.UNCOMMITTED, "");
             cursor = context.local().reader().openBlocking(partition, start, loop, () -> loop.execute(this::read));
             read();
         }

@@ -227,7 +227,7 @@ final class WaitingQueueWorkers {
             PartitionId id, QueuePartitionRuntime loaded, QueueClockReading time, List<QueueAcquireResult> response) {
         int available = loaded.core.available(notified.size() + 1, time);
         if (available > notified.size()) {
-            response.add(new QueueAcquireResult(id, ErrorCode.NONE, "", List.of(), List.of(), 0));
+            response.add(new QueueAcquireResult(id, new Failure(ErrorCode.NONE, ""), List.of(), List.of(), 0, false));
         } else {
             // The workers that were notified of these records ask for them later in the same round.
             noteEmpty(id, loaded, available == 0);

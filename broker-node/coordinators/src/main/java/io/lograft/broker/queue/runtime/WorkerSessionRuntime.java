@@ -8,6 +8,7 @@ import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -51,7 +52,7 @@ final class WorkerSessionRuntime extends QueueLeaseHolder implements WorkerSessi
 
     @Override
     public CompletableFuture<List<PartitionId>> awaitWork(List<PartitionId> partitions, long waitMs) {
-        return await(new QueueAcquireRequest(partitions, 0, 0, true, waitMs))
+        return await(new QueueAcquireRequest(partitions, 0, 0, true, waitMs, WorkerIsolation.UNKNOWN))
                 .thenApply(found ->
                         found.stream().map(QueueAcquireResult::partition).toList());
     }

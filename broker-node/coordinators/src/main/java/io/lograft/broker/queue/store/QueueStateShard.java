@@ -89,9 +89,6 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
             UnfinishedQueueRecords unfinished,
             OptionalInt deadLetterEpoch,
             int lastEpoch) {
-        public Start(String queue, PartitionId partition, long offset, int lastEpoch) {
-            this(queue, partition, UnfinishedQueueRecords.allFrom(offset), OptionalInt.empty(), lastEpoch);
-        }
 
         public long offset() {
             return unfinished.startOffset();
@@ -176,7 +173,12 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
                                 && stored.head(first)
                                         .filter(head -> !head.getState().isEmpty())
                                         .isEmpty()) {
-                            starts.add(new Start(queue, new PartitionId(present, 0), 0, -1));
+                            starts.add(new Start(
+                                    queue,
+                                    new PartitionId(present, 0),
+                                    UnfinishedQueueRecords.allFrom(0),
+                                    OptionalInt.empty(),
+                                    -1));
                         }
                     }));
         }
@@ -198,7 +200,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
                     state.lastEpoch() < 0 ? head.getLeaderEpoch() : state.lastEpoch());
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {
             // The partition's leader reports this state. No record is known to be finished.
-            return new Start(key.getQueue(), partition, 0, -1);
+            return new Start(key.getQueue(), partition, UnfinishedQueueRecords.allFrom(0), OptionalInt.empty(), -1);
         }
     }
 

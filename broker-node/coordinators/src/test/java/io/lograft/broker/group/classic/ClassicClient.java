@@ -3,6 +3,7 @@ package io.lograft.broker.group.classic;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply.Joined;
+import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.Assignment;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.Heartbeat;
@@ -61,7 +62,8 @@ final class ClassicClient {
                         new GroupMemberIdentity(memberId, instanceId, name, "10.0.0.1"),
                         timeouts,
                         protocolType,
-                        protocols),
+                        protocols,
+                        ""),
                 this);
     }
 
@@ -85,7 +87,10 @@ final class ClassicClient {
     long commit(long offset) {
         return group.send(
                 new CommitOffsets(
-                        GroupHarness.GROUP, ref(), List.of(new OffsetCommit(GroupHarness.PARTITION, offset, -1, ""))),
+                        GroupHarness.GROUP,
+                        ref(),
+                        List.of(new OffsetCommit(GroupHarness.PARTITION, offset, -1, "")),
+                        GroupRequest.CommitRules.NATIVE),
                 this);
     }
 }

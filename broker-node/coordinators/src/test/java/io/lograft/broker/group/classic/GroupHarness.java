@@ -29,7 +29,7 @@ final class GroupHarness {
     static final TopicId TOPIC = new TopicId(1, 1);
     static final PartitionId PARTITION = new PartitionId(TOPIC, 0);
     static final GroupCoordinatorSettings SETTINGS =
-            new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 100, 3_600_000);
+            GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 30_000, 50, 4, 100, 3_600_000);
 
     private static final long WALL_MS = 1_000_000;
 
@@ -233,7 +233,7 @@ final class GroupHarness {
 
         @Override
         public Optional<Topic> find(String name) {
-            return name.equals("orders") ? Optional.of(new Topic(TOPIC, "orders", 4)) : Optional.empty();
+            return name.equals("orders") ? Optional.of(new Topic(TOPIC, "orders", 4, 0)) : Optional.empty();
         }
 
         @Override

@@ -49,7 +49,7 @@ class JoinGroupHandlerTest {
     @Test
     void theWaitForOthersEndsThoughTheyKeepComing() {
         GroupHarness large =
-                new GroupHarness(new GroupCoordinatorSettings(1_000, 60_000, 10_000, 200, 50, 100, 100, 1));
+                new GroupHarness(GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 200, 50, 100, 100, 1));
         ClassicClient first = large.client("first");
         first.timeouts = new GroupMemberTimeouts(10_000, 200);
         long join = first.join();
@@ -68,7 +68,7 @@ class JoinGroupHandlerTest {
     @Test
     void withoutADelayTheFirstMemberStartsAlone() {
         GroupHarness eager =
-                new GroupHarness(new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 0, 4, 100, 1));
+                new GroupHarness(GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 30_000, 0, 4, 100, 1));
         assertThat(eager.joined(eager.client("a").join()).generationId()).isEqualTo(1);
     }
 

@@ -42,7 +42,8 @@ class LeaveGroupHandlerTest {
         group.becomeStable(a);
         group.assertDone(a.leave());
         assertThat(group.state()).isEqualTo("Empty");
-        assertThat(group.written()).isEqualTo(new ClassicGeneration("consumer", 2, "", "", List.of(), group.wallMs()));
+        assertThat(group.written())
+                .isEqualTo(new ClassicGeneration("consumer", 2, "", "", List.of(), group.wallMs(), 0));
 
         group.changeCoordinator();
         assertThat(group.state()).isEqualTo("Empty");

@@ -43,7 +43,8 @@ class SyncGroupHandlerTest {
                         "range",
                         "a-1",
                         List.of(written("a", 1, "0102"), written("b", 2, "03"), written("c", 3, "")),
-                        group.wallMs()));
+                        group.wallMs(),
+                        0));
     }
 
     private ClassicMemberState written(String name, int number, String assignment) {
@@ -52,7 +53,8 @@ class SyncGroupHandlerTest {
                 new GroupMemberTimeouts(10_000, 30_000),
                 ClassicClient.offer("range:01"),
                 ClassicClient.bytes(assignment),
-                group.wallMs() - 200);
+                group.wallMs() - 200,
+                0);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
+import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
@@ -33,7 +34,7 @@ final class Client {
         this.coordinator = coordinator;
         this.id = id;
         this.instanceId = instanceId;
-        subscription = new GroupMemberSubscription("", topics, "");
+        subscription = new GroupMemberSubscription("", topics, "", "");
     }
 
     Client(Coordinator coordinator, String id, String... topics) {
@@ -52,7 +53,8 @@ final class Client {
                 timeouts,
                 subscription,
                 reads,
-                maxWaitMs);
+                maxWaitMs,
+                Set.of());
     }
 
     Client join() {
@@ -107,7 +109,8 @@ final class Client {
         GroupReply reply = coordinator.call(new CommitOffsets(
                 Coordinator.GROUP,
                 new MemberRef(id, instanceId, withEpoch),
-                List.of(new OffsetCommit(partition, offset, -1, ""))));
+                List.of(new OffsetCommit(partition, offset, -1, "")),
+                GroupRequest.CommitRules.NATIVE));
         return switch (reply) {
             case GroupReply.Committed committed ->
                 committed.results().getFirst().code();

@@ -4,6 +4,7 @@ import static io.lograft.broker.group.consumer.Coordinator.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.group.GroupReply.Refused;
+import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
@@ -72,7 +73,10 @@ class CommitTest {
     @Test
     void commitsOfOutsidersAndUnknownOrExpiredMembersAreRejected() {
         Refused refused = (Refused) coordinator.call(new CommitOffsets(
-                Coordinator.GROUP, MemberRef.OUTSIDER, List.of(new OffsetCommit(partition("a", 0), 1, -1, ""))));
+                Coordinator.GROUP,
+                MemberRef.OUTSIDER,
+                List.of(new OffsetCommit(partition("a", 0), 1, -1, "")),
+                GroupRequest.CommitRules.NATIVE));
         assertThat(refused.code()).isEqualTo(ErrorCode.GROUP_NOT_EMPTY);
         assertThat(new Client(coordinator, "m9", "a").commit(partition("a", 0), 5, 1))
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER);

@@ -74,13 +74,13 @@ class HeartbeatRefusalTest {
 
     @Test
     void subscriptions() {
-        refused(subscribing(new GroupMemberSubscription("", List.of(""), "")), ErrorCode.INVALID_TOPIC_NAME, "0");
+        refused(subscribing(new GroupMemberSubscription("", List.of(""), "", "")), ErrorCode.INVALID_TOPIC_NAME, "0");
         refused(
-                subscribing(new GroupMemberSubscription("", List.of("x".repeat(250)), "")),
+                subscribing(new GroupMemberSubscription("", List.of("x".repeat(250)), "", "")),
                 ErrorCode.INVALID_TOPIC_NAME,
                 "250");
         refused(
-                subscribing(new GroupMemberSubscription("best", List.of("a"), "")),
+                subscribing(new GroupMemberSubscription("best", List.of("a"), "", "")),
                 ErrorCode.INVALID_REQUEST,
                 "best",
                 "uniform");
@@ -100,18 +100,18 @@ class HeartbeatRefusalTest {
     /** Kafka's clients match patterns of Java themselves, and join before they have seen the topics. */
     @Test
     void aMemberMayJoinWithoutTopicsAndNameThemLater() {
-        assertThat(coordinator.call(subscribing(new GroupMemberSubscription("", List.of(), ""))))
+        assertThat(coordinator.call(subscribing(new GroupMemberSubscription("", List.of(), "", ""))))
                 .isInstanceOf(Assigned.class);
         one.join();
         assertThat(one.owned).isEmpty();
-        one.subscription = new GroupMemberSubscription("", List.of("a"), "");
+        one.subscription = new GroupMemberSubscription("", List.of("a"), "", "");
         one.settle();
         assertThat(one.owned).hasSize(4);
     }
 
     private static GroupMemberSubscription topics(int count, String prefix) {
         return new GroupMemberSubscription(
-                "", IntStream.range(0, count).mapToObj(i -> prefix + i).toList(), "");
+                "", IntStream.range(0, count).mapToObj(i -> prefix + i).toList(), "", "");
     }
 
     @Test
@@ -125,7 +125,7 @@ class HeartbeatRefusalTest {
     }
 
     private ConsumerHeartbeat pattern(String pattern) {
-        return subscribing(new GroupMemberSubscription("", List.of(), pattern));
+        return subscribing(new GroupMemberSubscription("", List.of(), pattern, ""));
     }
 
     @Test

@@ -213,7 +213,7 @@ class RebalanceTest {
     void aPatternMeansWholeNames() {
         coordinator.topics(Topics.NONE.with("log-1", 1).with("log-2", 1).with("my-log-3", 1));
         Client one = new Client(coordinator, "m1", "a");
-        one.subscription = new GroupMemberSubscription("", List.of(), "log-[0-9]");
+        one.subscription = new GroupMemberSubscription("", List.of(), "log-[0-9]", "");
         one.join();
         assertThat(one.owned).containsExactlyInAnyOrder(partition("log-1", 0), partition("log-2", 0));
         coordinator.topics(coordinator.topics().with("log-4", 1).with("log-55", 1));
@@ -224,7 +224,7 @@ class RebalanceTest {
     void aChangedSubscriptionMovesPartitions() {
         coordinator.topics(coordinator.topics().with("b", 2));
         Client one = new Client(coordinator, "m1", "a").join();
-        one.subscription = new GroupMemberSubscription("", List.of("b"), "");
+        one.subscription = new GroupMemberSubscription("", List.of("b"), "", "");
         one.settle();
         assertThat(one.owned).containsExactlyInAnyOrder(partition("b", 0), partition("b", 1));
     }
@@ -233,7 +233,7 @@ class RebalanceTest {
     void theAssignorIsTheOneThatMostAskFor() {
         for (String id : List.of("m1", "m2")) {
             Client client = new Client(coordinator, id, "a");
-            client.subscription = new GroupMemberSubscription("range", List.of("a"), "");
+            client.subscription = new GroupMemberSubscription("range", List.of("a"), "", "");
             client.join();
         }
         assertThat(coordinator.describe().protocolName()).isEqualTo("range");

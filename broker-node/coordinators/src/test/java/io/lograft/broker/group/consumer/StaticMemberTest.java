@@ -127,7 +127,7 @@ class StaticMemberTest {
         coordinator.topics(coordinator.topics().with("b", 2));
         one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         Client back = Client.withInstance(coordinator, "m3", "i1");
-        back.subscription = new GroupMemberSubscription("", List.of("b"), "");
+        back.subscription = new GroupMemberSubscription("", List.of("b"), "", "");
         back.join();
         back.settle();
         assertThat(back.owned)

@@ -21,7 +21,7 @@ final class Topics implements GroupCoordinatorTopicView {
     /** The id comes from the name, and stays when partitions are added. */
     Topics with(String name, int partitionCount) {
         SortedMap<String, Topic> next = new TreeMap<>(byName);
-        next.put(name, new Topic(id(name), name, partitionCount));
+        next.put(name, new Topic(id(name), name, partitionCount, 0));
         return new Topics(next);
     }
 

@@ -22,13 +22,19 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.CommitModes;
+import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
@@ -37,6 +43,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -46,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -82,7 +90,7 @@ final class CoordinatorShardTest {
                     LogDirectory.open(disk, "boot"),
                     BareHost.setup(loops, storage),
                     registry,
-                    new ReplicaDependencies(
+                    withoutTransactions(
                             new ReplicationServer(() -> "cluster", registry),
                             new FollowerToLeaderStreams(
                                     metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
@@ -143,12 +151,12 @@ final class CoordinatorShardTest {
                 leaderEpoch,
                 leaderEpoch,
                 isLeader,
-                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)));
+                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true, false)));
     }
 
     private void configure(
             int leaderEpoch, int partitionEpoch, boolean isLeader, List<PartitionLeaderAndIsr.Member> members) {
-        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+        PartitionLeaderAndIsr configuration = leaderAndIsr(
                 SELF,
                 7,
                 isLeader ? Optional.of(SELF) : Optional.empty(),
@@ -160,7 +168,7 @@ final class CoordinatorShardTest {
                 -1);
         BareHost.configure(
                 host,
-                new DesiredReplicaState(
+                unthrottled(
                         OFFSETS,
                         new TopicPartition(InternalTopic.OFFSETS.topicName(), 0),
                         LogConfig.DEFAULTS,
@@ -183,11 +191,13 @@ final class CoordinatorShardTest {
         return new GroupRequest.CommitOffsets(
                 groupId,
                 GroupRequest.MemberRef.OUTSIDER,
-                List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
+                List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")),
+                GroupRequest.CommitRules.NATIVE);
     }
 
     private long committed(CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard) throws Exception {
-        GroupReply reply = ask(shard, new GroupRequest.FetchOffsets("g")).get(20, TimeUnit.SECONDS);
+        GroupReply reply = ask(shard, new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER))
+                .get(20, TimeUnit.SECONDS);
         assertThat(reply).isInstanceOf(GroupReply.Offsets.class);
         return ((GroupReply.Offsets) reply).offsets().get(ORDERS).offset();
     }
@@ -218,7 +228,7 @@ final class CoordinatorShardTest {
         assertThat(committed(first)).isEqualTo(100);
         configure(1, false);
         configure(2, true);
-        assertThat(untilServed(shard(), new GroupRequest.FetchOffsets("g")))
+        assertThat(untilServed(shard(), new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER)))
                 .isInstanceOfSatisfying(
                         GroupReply.Offsets.class,
                         offsets -> assertThat(offsets.offsets().get(ORDERS).offset())
@@ -241,7 +251,8 @@ final class CoordinatorShardTest {
         untilServed(shard, commit(1));
         disk.capacityBytes(disk.totalBytes() - disk.usableBytes());
         CompletableFuture<GroupReply> second = ask(shard, commit(2));
-        CompletableFuture<GroupReply> read = ask(shard, new GroupRequest.FetchOffsets("g"));
+        CompletableFuture<GroupReply> read =
+                ask(shard, new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER));
         CompletableFuture<Void> later = new CompletableFuture<>();
         groups.schedule(300, () -> later.complete(null));
         later.get(20, TimeUnit.SECONDS);
@@ -287,7 +298,8 @@ final class CoordinatorShardTest {
                 IntStream.range(0, 1_000)
                         .mapToObj(partition ->
                                 new GroupRequest.OffsetCommit(new PartitionId(ORDERS.topic(), partition), 1, 1, text))
-                        .toList());
+                        .toList(),
+                GroupRequest.CommitRules.NATIVE);
         List<CompletableFuture<GroupReply>> replies =
                 IntStream.range(0, 10).mapToObj(i -> ask(shard, large)).toList();
         // The first batch is under way, so that three commits of 4 MB are above 8 MiB.
@@ -319,7 +331,8 @@ final class CoordinatorShardTest {
                                 .isIn(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE));
         disk.capacityBytes(1 << 20);
         configure(2, true);
-        assertThat(((GroupReply.Offsets) untilServed(shard, new GroupRequest.FetchOffsets("g")))
+        assertThat(((GroupReply.Offsets)
+                                untilServed(shard, new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER)))
                         .offsets()
                         .get(ORDERS)
                         .offset())
@@ -355,7 +368,8 @@ final class CoordinatorShardTest {
         untilServed(shard, commit("h", 1));
         configure(3, false);
         configure(4, true);
-        assertThat(((GroupReply.Offsets) untilServed(shard(), new GroupRequest.FetchOffsets("g")))
+        assertThat(((GroupReply.Offsets) untilServed(
+                                shard(), new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER)))
                         .offsets()
                         .get(ORDERS)
                         .offset())
@@ -377,7 +391,7 @@ final class CoordinatorShardTest {
     private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard)
             throws Exception {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
-        GroupRequest question = new GroupRequest.FetchOffsets("g");
+        GroupRequest question = new GroupRequest.FetchOffsets("g", GroupRequest.MemberRef.OUTSIDER);
         groups.execute(() -> shard.handleAsOf(leaderEpoch, question, new CompletableFuture<>(), reply::complete));
         return reply.get(20, TimeUnit.SECONDS);
     }
@@ -387,18 +401,18 @@ final class CoordinatorShardTest {
     void aReplicaWithTheNameOfTheTransactionsIsTheirsOnlyIfABrokerCreatedItsTopic(boolean isMarked) throws Exception {
         BareHost.configure(
                 host,
-                new DesiredReplicaState(
+                withoutRemoteStorage(
                         ORDERS,
                         new TopicPartition(InternalTopic.TRANSACTIONS.topicName(), ORDERS.partition()),
                         LogConfig.DEFAULTS,
                         ProduceRules.of(1 << 20),
-                        new PartitionLeaderAndIsr(
+                        leaderAndIsr(
                                 SELF,
                                 7,
                                 Optional.of(SELF),
                                 0,
                                 0,
-                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)),
+                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true, false)),
                                 1,
                                 FlushMode.COMMIT,
                                 -1),
@@ -415,7 +429,7 @@ final class CoordinatorShardTest {
         CompletableFuture<GroupReply> early = commitWhileLoading(shard);
         groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(false), turn)));
         groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(true), turn)));
-        configure(2, 3, true, List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)));
+        configure(2, 3, true, List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true, false)));
         assertThat(early.get(20, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
                         GroupReply.Committed.class,
@@ -440,8 +454,9 @@ final class CoordinatorShardTest {
     private CompletableFuture<GroupReply> commitWhileLoading(
             CoordinatorShard<GroupShardAdapter, GroupRequest, GroupReply> shard) throws Exception {
         untilServed(shard, commit(1));
-        PartitionLeaderAndIsr.Member self = new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true);
-        PartitionLeaderAndIsr.Member other = new PartitionLeaderAndIsr.Member(new BrokerId(2), 3, true, false, true);
+        PartitionLeaderAndIsr.Member self = new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true, false);
+        PartitionLeaderAndIsr.Member other =
+                new PartitionLeaderAndIsr.Member(new BrokerId(2), 3, true, false, true, false);
         configure(1, 1, true, List.of(self, other));
         while (registry.find(OFFSETS).orElseThrow().view().leaderEpoch() < 1) {
             Thread.onSpinWait();
@@ -536,5 +551,91 @@ final class CoordinatorShardTest {
 
         assertThat(ask(shard, commit(2)).join().toString()).contains("NOT_COORDINATOR");
         assertThat(budget.bytes()).isZero();
+    }
+
+    /** Creates the dependencies for replicas without transactions. */
+    private static ReplicaDependencies withoutTransactions(
+            ReplicationServer followers,
+            FollowerToLeaderStreams leaders,
+            ReplicaControllerPort proposals,
+            Executor flushThreads,
+            ReplicaDependencies.StorageFailures failures,
+            DiskSpaceBudget diskBudget,
+            BrokerMetrics metrics) {
+        return new ReplicaDependencies(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new TransactionCoordinatorPort());
+    }
+
+    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
+    private static PartitionLeaderAndIsr leaderAndIsr(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<PartitionLeaderAndIsr.Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        return new PartitionLeaderAndIsr(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0,
+                CommitModes.COMMIT,
+                ElectionState.NONE);
+    }
+
+    /** Creates a specification without remote storage or throttled followers. */
+    private static DesiredReplicaState unthrottled(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration) {
+        return new DesiredReplicaState(
+                id,
+                name,
+                log,
+                produce,
+                configuration,
+                DesiredReplicaState.Joining.NONE,
+                false,
+                RemoteLogConfigAndRange.NONE,
+                OffsetGaps.NONE);
+    }
+
+    /** Creates a specification without remote storage. */
+    private static DesiredReplicaState withoutRemoteStorage(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration,
+            DesiredReplicaState.Joining joining,
+            boolean isInternal) {
+        return new DesiredReplicaState(
+                id,
+                name,
+                log,
+                produce,
+                configuration,
+                joining,
+                isInternal,
+                RemoteLogConfigAndRange.NONE,
+                OffsetGaps.NONE);
     }
 }

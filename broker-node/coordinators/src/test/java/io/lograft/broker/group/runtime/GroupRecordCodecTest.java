@@ -38,14 +38,16 @@ final class GroupRecordCodecTest {
                         new GroupRequest.Protocol("sticky", OpaqueBytes.EMPTY),
                         new GroupRequest.Protocol("range", OpaqueBytes.of(new byte[] {1, 2}))),
                 OpaqueBytes.of(new byte[] {3}),
-                1_000);
+                1_000,
+                0);
         GroupRecord.CurrentAssignment holdings = new GroupRecord.CurrentAssignment(
                 List.of(new GroupRecord.HeldPartition(PARTITION, 5)),
                 List.of(new GroupRecord.HeldPartition(new PartitionId(PARTITION.topic(), 4), 6)));
         return List.of(
                 new GroupRecord.ClassicGroup(
                         "g",
-                        new GroupRecord.ClassicGeneration("consumer", 4, "range", "member-1", List.of(classic), 2_000)),
+                        new GroupRecord.ClassicGeneration(
+                                "consumer", 4, "range", "member-1", List.of(classic), 2_000, 0)),
                 new GroupRecord.ConsumerGroup("g", 7, 3_000),
                 new GroupRecord.ConsumerMember(
                         "g",
@@ -53,11 +55,12 @@ final class GroupRecordCodecTest {
                         Optional.of(new GroupRecord.ConsumerMemberState(
                                 MEMBER,
                                 TIMEOUTS,
-                                new GroupMemberSubscription("uniform", List.of("b", "a"), "x.*"),
+                                new GroupMemberSubscription("uniform", List.of("b", "a"), "x.*", ""),
                                 6,
                                 1_000,
                                 holdings,
-                                true))),
+                                true,
+                                List.of()))),
                 new GroupRecord.ConsumerMember(
                         "g",
                         "member-1",
@@ -79,10 +82,11 @@ final class GroupRecordCodecTest {
                                 "",
                                 List.of(new GroupRecord.ClassicMemberState(
                                         MEMBER, TIMEOUTS, classic.protocols(), OpaqueBytes.EMPTY, 1_000, 6)),
-                                2_000)),
+                                2_000,
+                                0)),
                 new GroupRecord.ConsumerMember("g", "member-1", Optional.empty()),
-                new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000))),
-                new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(-2, -1, "", 9_000, 60_000))),
+                new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000, 0, -1))),
+                new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(-2, -1, "", 9_000, 60_000, -1))),
                 new GroupRecord.Offset("g", PARTITION, Optional.empty()),
                 new GroupRecord.PendingOffset(
                         "g",
@@ -90,7 +94,7 @@ final class GroupRecordCodecTest {
                         PARTITION,
                         Optional.of(new GroupRecord.PendingCommit(
                                 new OffsetCommitTransactionId(1L << 61, 3, 8),
-                                new CommittedOffset(42, 2, "text", 9_000)))),
+                                new CommittedOffset(42, 2, "text", 9_000, 0, -1)))),
                 new GroupRecord.PendingOffset("g", 1L << 61, PARTITION, Optional.empty()),
                 new GroupRecord.TransactionEnded("g", 0, Optional.of(0)),
                 new GroupRecord.TransactionEnded("g", 1L << 61, Optional.empty()),

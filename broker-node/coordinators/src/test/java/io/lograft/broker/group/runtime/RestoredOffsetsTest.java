@@ -108,7 +108,7 @@ final class RestoredOffsetsTest {
 
     private void failOver() throws IOException {
         shard = new GroupShard(
-                new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, 3_600_000),
+                GroupCoordinatorSettings.withDefaults(1_000, 60_000, 10_000, 30_000, 50, 4, 10, 3_600_000),
                 (id, kind) -> {
                     throw new AssertionError("no member joins");
                 },

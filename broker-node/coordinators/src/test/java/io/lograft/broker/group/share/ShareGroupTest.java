@@ -51,7 +51,7 @@ final class ShareGroupTest {
 
         @Override
         public Optional<Topic> find(String name) {
-            return Optional.ofNullable(partitionCounts.get(name)).map(count -> new Topic(id(name), name, count));
+            return Optional.ofNullable(partitionCounts.get(name)).map(count -> new Topic(id(name), name, count, 0));
         }
 
         @Override
@@ -159,15 +159,17 @@ final class ShareGroupTest {
         GroupRequest commit = new GroupRequest.CommitOffsets(
                 QUEUE,
                 GroupRequest.MemberRef.OUTSIDER,
-                List.of(new GroupRequest.OffsetCommit(new PartitionId(id("a"), 0), 1, 0, "")));
+                List.of(new GroupRequest.OffsetCommit(new PartitionId(id("a"), 0), 1, 0, "")),
+                GroupRequest.CommitRules.NATIVE);
         GroupRequest consume = new GroupRequest.ConsumerHeartbeat(
                 QUEUE,
                 identity("c"),
                 0,
                 new GroupMemberTimeouts(0, 0),
-                new GroupMemberSubscription("", List.of("a"), ""),
+                new GroupMemberSubscription("", List.of("a"), "", ""),
                 Set.of(),
-                0);
+                0,
+                Set.of());
         change(Step.CREATE);
 
         for (GroupRequest request : List.of(commit, consume, new GroupRequest.Delete(QUEUE))) {

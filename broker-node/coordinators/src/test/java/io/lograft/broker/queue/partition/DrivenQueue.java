@@ -122,7 +122,7 @@ final class DrivenQueue {
         QueueSettleResult settled = core.settle(
                 worker,
                 offsets.stream()
-                        .map(offset -> new QueueSettlement(offset, offset, kind))
+                        .map(offset -> new QueueSettlement(offset, offset, kind, QueueSettlement.BY_POLICY, ""))
                         .toList(),
                 time());
         storeIfOn();

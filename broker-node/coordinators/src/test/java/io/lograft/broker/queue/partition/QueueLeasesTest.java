@@ -99,7 +99,8 @@ final class QueueLeasesTest {
                         .error())
                 .isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(queue.status().leased()).isEqualTo(4);
-        QueueSettlement all = new QueueSettlement(0, Long.MAX_VALUE - 1, QueueSettlement.Kind.ACCEPT);
+        QueueSettlement all =
+                new QueueSettlement(0, Long.MAX_VALUE - 1, QueueSettlement.Kind.ACCEPT, QueueSettlement.BY_POLICY, "");
         assertThat(queue.core.settle(sdk, List.of(all), queue.time()).lost())
                 .containsExactly(new QueueOffsetRange(0, 1), new QueueOffsetRange(4, Long.MAX_VALUE - 1));
         assertThat(queue.status().leased()).isEqualTo(2);

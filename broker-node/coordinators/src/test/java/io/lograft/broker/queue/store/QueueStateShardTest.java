@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorRecord;
+import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 final class QueueStateShardTest {
@@ -152,7 +154,12 @@ final class QueueStateShardTest {
 
         assertThat(shard.starts(name -> Optional.of(former))).isEmpty();
         assertThat(shard.starts(name -> Optional.of(recreated)))
-                .containsExactly(new QueueStateShard.Start("jobs", new PartitionId(recreated, 0), 0, -1));
+                .containsExactly(new QueueStateShard.Start(
+                        "jobs",
+                        new PartitionId(recreated, 0),
+                        UnfinishedQueueRecords.allFrom(0),
+                        OptionalInt.empty(),
+                        -1));
     }
 
     @Test

@@ -83,7 +83,7 @@ public final class CertificateAuthenticator {
                     : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
             String user = Names.checkUser(name);
             users.record(user, leaf, now());
-            return new CallerIdentity(user, CallerIdentity.Proof.CERTIFICATE, host);
+            return CallerIdentity.withoutExpiry(user, CallerIdentity.Proof.CERTIFICATE, host);
         } catch (IllegalArgumentException reserved) {
             throw new CertificateException("the certificate names no user: " + reserved.getMessage(), reserved);
         }

@@ -52,9 +52,6 @@ public final class JwtAuthenticator {
      * @param fallbackPrefix stands before a name from the fallback, so that no person can have that name
      */
     public record UserClaims(String claim, Optional<String> fallback, String fallbackPrefix) {
-        public UserClaims(String claim) {
-            this(claim, Optional.empty(), "");
-        }
 
         private String userIn(JWTClaimsSet claims) throws ParseException, BadJWTException {
             String user = claims.getStringClaim(claim);

@@ -96,7 +96,7 @@ final class KerberosExchange implements SaslExchange {
     /** As in Kafka, the connection outlives its ticket. */
     private CallerIdentity identity() {
         try {
-            return new CallerIdentity(kerberos.userOf(principal), CallerIdentity.Proof.TICKET, host);
+            return CallerIdentity.withoutExpiry(kerberos.userOf(principal), CallerIdentity.Proof.TICKET, host);
         } catch (IllegalArgumentException nameless) {
             throw refuse(new KerberosTicketFailure(
                     KerberosTicketFailure.Cause.NAME,

@@ -59,7 +59,7 @@ class JwtAuthenticatorTest {
                 published.toUri().toURL(),
                 "issuer",
                 Set.of("lograft"),
-                new JwtAuthenticator.UserClaims("sub"),
+                new JwtAuthenticator.UserClaims("sub", Optional.empty(), ""),
                 Optional.of("groups")));
     }
 
@@ -100,7 +100,7 @@ class JwtAuthenticatorTest {
                 URI.create(issuer.url() + "/keys").toURL(),
                 "issuer",
                 Set.of("lograft"),
-                new JwtAuthenticator.UserClaims("sub"),
+                new JwtAuthenticator.UserClaims("sub", Optional.empty(), ""),
                 Optional.empty()));
     }
 
@@ -111,7 +111,7 @@ class JwtAuthenticatorTest {
                 published.toUri().toURL(),
                 "issuer",
                 Set.of("lograft"),
-                new JwtAuthenticator.UserClaims("sub"),
+                new JwtAuthenticator.UserClaims("sub", Optional.empty(), ""),
                 Optional.empty()));
 
         assertThat(tokens.identify(token, "host").groups().names()).containsExactly("/billing", "42");

@@ -63,8 +63,8 @@ class SaslMechanismsTest {
 
     @Test
     void aSuperUserNeedsTlsAndATicketMakesNone() {
-        CallerIdentity byPassword = new CallerIdentity("admin", CallerIdentity.Proof.PASSWORD, "a");
-        CallerIdentity byTicket = new CallerIdentity("admin", CallerIdentity.Proof.TICKET, "a");
+        CallerIdentity byPassword = CallerIdentity.withoutExpiry("admin", CallerIdentity.Proof.PASSWORD, "a");
+        CallerIdentity byTicket = CallerIdentity.withoutExpiry("admin", CallerIdentity.Proof.TICKET, "a");
         assertThat(mechanisms.refusalOf(byPassword, NAMED)).isPresent();
         assertThat(mechanisms.refusalOf(byPassword, TLS)).isEmpty();
         assertThat(mechanisms.refusalOf(byTicket, NAMED)).isEmpty();
@@ -74,7 +74,8 @@ class SaslMechanismsTest {
 
     @Test
     void otherBrokersHearOfATicketAsOfAToken() {
-        assertThat(new CallerIdentity("admin", CallerIdentity.Proof.TICKET, "a").text())
+        assertThat(CallerIdentity.withoutExpiry("admin", CallerIdentity.Proof.TICKET, "a")
+                        .text())
                 .isEqualTo("TOKEN a admin");
     }
 

@@ -25,9 +25,6 @@ public final class CompactionPolicy {
      */
     public record Plan(
             long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long lagMs, boolean isDue, long eraseBelow) {
-        public Plan(long dirtyFrom, long end, long cleanBytes, long dirtyBytes, long lagMs, boolean isDue) {
-            this(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue, 0);
-        }
 
         /** Plans to erase a log's first segment below the log start. */
         public static Plan ofErasure(CompactionSegmentInfo first, long logStartOffset) {
@@ -50,13 +47,13 @@ public final class CompactionPolicy {
          */
         public Plan orOnceTombstonesMayGo(long horizonMs, long nowMs) {
             boolean mayGo = horizonMs <= nowMs && cleanBytes > 0;
-            return new Plan(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || mayGo);
+            return new Plan(dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || mayGo, 0);
         }
 
         /** Returns a plan that is also due if it reaches an offset to which the log is not compacted yet. */
         public Plan orToReach(long offset) {
             return new Plan(
-                    dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || (dirtyFrom < offset && offset <= end));
+                    dirtyFrom, end, cleanBytes, dirtyBytes, lagMs, isDue || (dirtyFrom < offset && offset <= end), 0);
         }
     }
 
@@ -87,11 +84,11 @@ public final class CompactionPolicy {
             }
         }
         long lagMs = oldestMs == Long.MAX_VALUE ? 0 : Math.max(0, nowMs - oldestMs);
-        Plan plan = new Plan(start, end, cleanBytes, dirtyBytes, lagMs, false);
+        Plan plan = new Plan(start, end, cleanBytes, dirtyBytes, lagMs, false, 0);
         boolean isDue = end > start
                 && dirtyBytes > 0
                 && (plan.dirtyRatio() > rules.dirtyRatioMin() || lagMs > rules.lagMaxMs());
-        return new Plan(start, end, cleanBytes, dirtyBytes, lagMs, isDue);
+        return new Plan(start, end, cleanBytes, dirtyBytes, lagMs, isDue, 0);
     }
 
     /**

@@ -29,11 +29,13 @@ public record CleanupConfig(
 
     /** The documented defaults: records are deleted after 7 days. */
     public static final CleanupConfig DEFAULTS =
-            new CleanupConfig(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
+            CleanupConfig.withoutHolds(true, false, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS);
 
     /** Creates a policy that holds no record. */
-    public CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
-        this(deletes, compacts, retention, compaction, MirrorHoldConfig.NONE, DeletionGate.OPEN, retention);
+    public static CleanupConfig withoutHolds(
+            boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
+        return new CleanupConfig(
+                deletes, compacts, retention, compaction, MirrorHoldConfig.NONE, DeletionGate.OPEN, retention);
     }
 
     public CleanupConfig with(MirrorHoldConfig other) {

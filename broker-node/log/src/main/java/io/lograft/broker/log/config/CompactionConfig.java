@@ -23,8 +23,8 @@ public record CompactionConfig(
         boolean isOfCoordinator,
         RestoreHoldConfig restoreHold) {
     /** The documented defaults. */
-    public static final CompactionConfig DEFAULTS =
-            new CompactionConfig(0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
+    public static final CompactionConfig DEFAULTS = CompactionConfig.ofUserTopic(
+            0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
 
     public CompactionConfig {
         RetentionSettingTable.CLEANER_RATIO.require(dirtyRatioMin);
@@ -34,8 +34,8 @@ public record CompactionConfig(
     }
 
     /** Creates the settings of a user's topic. */
-    public CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
-        this(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false, RestoreHoldConfig.NONE);
+    public static CompactionConfig ofUserTopic(double dirtyRatioMin, long lagMinMs, long lagMaxMs, long tombstoneMs) {
+        return new CompactionConfig(dirtyRatioMin, lagMinMs, lagMaxMs, tombstoneMs, false, RestoreHoldConfig.NONE);
     }
 
     CompactionConfig withLayer(Map<String, String> layer) {

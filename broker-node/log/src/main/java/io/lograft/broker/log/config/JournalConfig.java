@@ -10,7 +10,8 @@ package io.lograft.broker.log.config;
 public record JournalConfig(int sizeBytes, long ageMs) {
     private static final long AGE_MS = 600_000;
 
-    public JournalConfig(int sizeBytes) {
-        this(sizeBytes, AGE_MS);
+    /** Creates a configuration with the usual age of ten minutes. */
+    public static JournalConfig ofSize(int sizeBytes) {
+        return new JournalConfig(sizeBytes, AGE_MS);
     }
 }

@@ -54,9 +54,6 @@ public final class GiveUpPlanner {
      */
     public record Plan(
             RepairBatches batches, List<PartitionProducerStatus> undecided, Optional<DamagedRange> earlierRange) {
-        Plan(RepairBatches batches, List<PartitionProducerStatus> undecided) {
-            this(batches, undecided, Optional.empty());
-        }
 
         public static Plan notBefore(DamagedRange earlierRange) {
             return new Plan(RepairBatches.noneBefore(Long.MAX_VALUE), List.of(), Optional.of(earlierRange));
@@ -96,7 +93,7 @@ public final class GiveUpPlanner {
                 .sorted(Comparator.comparingLong(this::nextAbortOffset))
                 .forEachOrdered(
                         open -> firstFreeOffset().ifPresent(offset -> placeMarker(offset, open, Outcome.COMMIT)));
-        return new Plan(withFillers(), List.of());
+        return new Plan(withFillers(), List.of(), Optional.empty());
     }
 
     /** Returns true if a transaction has committed, and its producer's next remaining marker would not say so. */
@@ -124,12 +121,12 @@ public final class GiveUpPlanner {
             if (!isNextMarker(open, Outcome.ABORT)) {
                 OptionalLong offset = firstFreeOffset();
                 if (offset.isEmpty()) {
-                    return new Plan(RepairBatches.noneBefore(range.endOffset()), undecided);
+                    return new Plan(RepairBatches.noneBefore(range.endOffset()), undecided, Optional.empty());
                 }
                 placeMarker(offset.getAsLong(), open, Outcome.ABORT);
             }
         }
-        return new Plan(withFillers(), undecided);
+        return new Plan(withFillers(), undecided, Optional.empty());
     }
 
     /** Returns true if the producer's markers around the range have consecutive numbers, so that none is missing. */

@@ -200,7 +200,8 @@ final class EpochPlanner {
                     survey.pathOf(part.segment().baseOffset()),
                     damage.position(),
                     part.firstOffset(),
-                    damage.reason()));
+                    damage.reason(),
+                    Optional.empty()));
         }
     }
 
@@ -284,7 +285,11 @@ final class EpochPlanner {
         String reason = "nothing confirms leader epoch " + run.epoch() + " for this batch";
         Optional<RecoveryStep.Refuse> refusal = unresolved.or(() -> wasDurable(part)
                 ? Optional.of(new RecoveryStep.Refuse(
-                        survey.pathOf(segment.baseOffset()), run.position(), run.firstOffset(), reason))
+                        survey.pathOf(segment.baseOffset()),
+                        run.position(),
+                        run.firstOffset(),
+                        reason,
+                        Optional.empty()))
                 : Optional.empty());
         RecoveryStep.Cut cut = SegmentPlanner.cutAt(survey, segment, run.position(), run.firstOffset(), reason);
         return new Decision(start, recoveryPoint, history, rewrites, Optional.of(cut), refusal);

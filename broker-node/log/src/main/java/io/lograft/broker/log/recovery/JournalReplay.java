@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -59,7 +60,8 @@ final class JournalReplay implements SegmentSurveyor.Overlay {
                             mark.journal().fileName(),
                             0,
                             mark.segmentBase(),
-                            damage + "; " + folder + " relies on this journal")));
+                            damage + "; " + folder + " relies on this journal",
+                            Optional.empty())));
         }
         return new JournalSurvey(
                 !marks.isEmpty(),

@@ -18,10 +18,6 @@ sealed interface RecoveryStep {
     record Refuse(String file, long position, long offset, String reason, Optional<IOException> readFailure)
             implements RecoveryStep {
 
-        Refuse(String file, long position, long offset, String reason) {
-            this(file, position, offset, reason, Optional.empty());
-        }
-
         IOException exception() {
             return readFailure.orElseGet(() -> new CorruptLogException(file, position, offset, reason));
         }

@@ -138,6 +138,7 @@ final class SegmentPlanner {
                         survey.pathOf(last.baseOffset()),
                         last.intactBytes(),
                         last.intactEnd(),
-                        "all below " + durableEnd + " had been flushed or committed"));
+                        "all below " + durableEnd + " had been flushed or committed",
+                        Optional.empty()));
     }
 }

@@ -76,7 +76,8 @@ final class CachedProducerState {
     /** Adds its entries for a snapshot. The last one has the time that expiry goes by, which may be a marker's. */
     void addEntries(List<Entry> entries) {
         if (batches.isEmpty()) {
-            entries.add(new Entry(id, epoch, NONE, NONE, NONE, appendedMs).with(appendedMs, markerNumber, openOffset));
+            entries.add(
+                    Entry.fromLog(id, epoch, NONE, NONE, NONE, appendedMs).with(appendedMs, markerNumber, openOffset));
         }
         for (Entry batch : batches) {
             long timeMs = batch.lastOffset() == batches.getLast().lastOffset() ? appendedMs : batch.appendedMs();

@@ -89,7 +89,7 @@ public final class ProducerSnapshotCodec {
         int markerNumber = buffer.getInt();
         long openOffset = buffer.getLong();
         int firstSequence = lastOffset < 0 ? lastSequence : (lastSequence - delta) & Integer.MAX_VALUE;
-        return new ProducerStates.Entry(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs)
+        return ProducerStates.Entry.fromLog(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs)
                 .with(appendedMs, markerNumber, openOffset);
     }
 

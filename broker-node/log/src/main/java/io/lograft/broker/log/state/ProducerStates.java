@@ -70,9 +70,18 @@ public final class ProducerStates {
         static final long FIRST_UNKNOWN = 0;
 
         /** Creates an entry from the fields that the log stores. */
-        public Entry(
+        public static Entry fromLog(
                 long producerId, short epoch, int firstSequence, int lastSequence, long lastOffset, long appendedMs) {
-            this(producerId, epoch, firstSequence, lastSequence, lastOffset, appendedMs, FIRST_UNKNOWN, NONE, NONE);
+            return new Entry(
+                    producerId,
+                    epoch,
+                    firstSequence,
+                    lastSequence,
+                    lastOffset,
+                    appendedMs,
+                    FIRST_UNKNOWN,
+                    PartitionProducerStatus.NONE,
+                    PartitionProducerStatus.NONE);
         }
 
         Entry with(long timeMs, int number, long firstOpenOffset) {
@@ -241,7 +250,7 @@ public final class ProducerStates {
         }
         CachedProducerState producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
         Entry previous = producer.batches.peekLast();
-        producer.add(new Entry(
+        producer.add(Entry.fromLog(
                 batch.producerId(),
                 batch.producerEpoch(),
                 batch.baseSequence(),
@@ -588,7 +597,7 @@ public final class ProducerStates {
                 known.stream().filter(entry -> entry.lastOffset() < offset).forEach(below::add);
             } else if (oldest.firstSequence() > 0 && offset > 0 && !NamedProducerId.isNamed(oldest.producerId())) {
                 int before = oldest.firstSequence() - 1;
-                below.add(new Entry(
+                below.add(Entry.fromLog(
                         oldest.producerId(), oldest.epoch(), before, before, offset - 1, oldest.appendedMs()));
             }
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What is due, what may become one segment, how fast it may go, and what is remembered. */
 final class CompactionPolicyTest {
     private static final long NOW = 100_000;
-    private static final CompactionConfig RULES = new CompactionConfig(0.5, 0, Long.MAX_VALUE, 0);
+    private static final CompactionConfig RULES = CompactionConfig.ofUserTopic(0.5, 0, Long.MAX_VALUE, 0);
 
     /** Segments of ten offsets and a hundred bytes, the first begun a second before the next. */
     private static final List<CompactionSegmentInfo> SEGMENTS = List.of(
@@ -27,9 +27,9 @@ final class CompactionPolicyTest {
 
     @Test
     void segmentsAboveTheStableOffsetAreNotCompacted() {
-        assertThat(plan(30, 0, RULES)).isEqualTo(new Plan(0, 30, 0, 300, 10_000, true));
-        assertThat(plan(29, 0, RULES)).isEqualTo(new Plan(0, 20, 0, 200, 10_000, true));
-        assertThat(plan(9, 0, RULES)).isEqualTo(new Plan(0, 0, 0, 0, 0, false));
+        assertThat(plan(30, 0, RULES)).isEqualTo(new Plan(0, 30, 0, 300, 10_000, true, 0));
+        assertThat(plan(29, 0, RULES)).isEqualTo(new Plan(0, 20, 0, 200, 10_000, true, 0));
+        assertThat(plan(9, 0, RULES)).isEqualTo(new Plan(0, 0, 0, 0, 0, false, 0));
         assertThat(CompactionPolicy.plan(List.of(), 30, 7, RULES, NOW).isDue()).isFalse();
     }
 
@@ -52,21 +52,22 @@ final class CompactionPolicyTest {
         assertThat(plan(30, 10, RULES).isDue()).isTrue();
         assertThat(plan(30, 20, RULES).isDue()).isFalse();
         // Within a segment bytes are shared out.
-        assertThat(plan(30, 15, RULES)).isEqualTo(new Plan(15, 30, 150, 150, 9_000, false));
+        assertThat(plan(30, 15, RULES)).isEqualTo(new Plan(15, 30, 150, 150, 9_000, false, 0));
         assertThat(plan(30, 14, RULES).isDue()).isTrue();
-        assertThat(plan(30, 30, new CompactionConfig(0, 0, 1, 0)).isDue()).isFalse();
+        assertThat(plan(30, 30, CompactionConfig.ofUserTopic(0, 0, 1, 0)).isDue())
+                .isFalse();
     }
 
     @Test
     void segmentsYoungerThanTheMinimumLagAreNotCompacted() {
-        assertThat(plan(30, 0, new CompactionConfig(0.5, 8_000, Long.MAX_VALUE, 0))
+        assertThat(plan(30, 0, CompactionConfig.ofUserTopic(0.5, 8_000, Long.MAX_VALUE, 0))
                         .end())
                 .isEqualTo(20);
-        assertThat(plan(30, 0, new CompactionConfig(0.5, 10_000, Long.MAX_VALUE, 0))
+        assertThat(plan(30, 0, CompactionConfig.ofUserTopic(0.5, 10_000, Long.MAX_VALUE, 0))
                         .end())
                 .isZero();
         // What was compacted before does not become young again, when the setting changes or a clock is wrong.
-        assertThat(plan(30, 20, new CompactionConfig(0.5, 10_000, Long.MAX_VALUE, 0))
+        assertThat(plan(30, 20, CompactionConfig.ofUserTopic(0.5, 10_000, Long.MAX_VALUE, 0))
                         .cleanBytes())
                 .isEqualTo(200);
         List<CompactionSegmentInfo> future = List.of(new CompactionSegmentInfo(0, 10, 100, NOW * 2, NOW * 2));
@@ -75,8 +76,10 @@ final class CompactionPolicyTest {
 
     @Test
     void compactionIsDueAfterTheMaximumLagRegardlessOfTheRatio() {
-        assertThat(plan(30, 20, new CompactionConfig(0.5, 0, 8_000, 0)).isDue()).isFalse();
-        assertThat(plan(30, 20, new CompactionConfig(0.5, 0, 7_999, 0)).isDue()).isTrue();
+        assertThat(plan(30, 20, CompactionConfig.ofUserTopic(0.5, 0, 8_000, 0)).isDue())
+                .isFalse();
+        assertThat(plan(30, 20, CompactionConfig.ofUserTopic(0.5, 0, 7_999, 0)).isDue())
+                .isTrue();
     }
 
     @Test

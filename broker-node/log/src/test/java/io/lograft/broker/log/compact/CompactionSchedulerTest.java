@@ -80,7 +80,7 @@ final class CompactionSchedulerTest {
     }
 
     private void plan(String log, long cleanedTo, long end) {
-        plans.put(log, new Plan(cleanedTo, end, cleanedTo, end - cleanedTo, 0, end > 2 * cleanedTo));
+        plans.put(log, new Plan(cleanedTo, end, cleanedTo, end - cleanedTo, 0, end > 2 * cleanedTo, 0));
         scheduler.update(log, plans.get(log), log.equals(OFFSETS), nowMs);
     }
 

@@ -86,7 +86,7 @@ final class NamedProducerPropertyTest {
             static Copy of(ProducerBatch batch) {
                 return new Copy(
                         ByteBuffer.wrap(batch.bytes().clone()),
-                        new SentSequences(
+                        SentSequences.ofNamedProducer(
                                 batch.hasSequenceGaps() ? batch.firstSequence() : 0, batch.previousSequence()));
             }
         }

@@ -141,7 +141,7 @@ final class NamedProducerSequenceCheckerTest {
     @Test
     void aLateRowDoesNotGetTheOffsetOfAnotherRowInABatchWithGaps() {
         // 3, 4 and 6
-        append(4, 3, 10, new SentSequences(3, 0));
+        append(4, 3, 10, SentSequences.ofNamedProducer(3, 0));
 
         assertThat(check(5, 2)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 12));
         assertThat(check(6, 1)).isEqualTo(new SequenceCheckResult.Duplicate(12, 12));
@@ -187,35 +187,35 @@ final class NamedProducerSequenceCheckerTest {
 
     @Test
     void whereTheSequenceSentBeforeIsMissingNothingIsAppended() {
-        append(70, 3, 10, new SentSequences(0, 0));
-        SequenceCheckResult check = states.check(batch(80, 1, 0), new SentSequences(0, 75));
+        append(70, 3, 10, SentSequences.ofNamedProducer(0, 0));
+        SequenceCheckResult check = states.check(batch(80, 1, 0), SentSequences.ofNamedProducer(0, 75));
         assertRefused(check, ErrorCode.LOG_TRUNCATED, "sequence 75, which was sent before 80, is not in the log");
-        append(80, 1, 13, new SentSequences(0, 72));
+        append(80, 1, 13, SentSequences.ofNamedProducer(0, 72));
     }
 
     @Test
     void anUnknownProducerIsAcceptedOnlyIfItClaimsNoPreviousSequence() {
-        SequenceCheckResult check = states.check(batch(80, 1, 0), new SentSequences(0, 72));
+        SequenceCheckResult check = states.check(batch(80, 1, 0), SentSequences.ofNamedProducer(0, 72));
         assertRefused(check, ErrorCode.UNKNOWN_PRODUCER, "it sent sequence 72 before");
-        append(80, 1, 13, new SentSequences(0, 0));
+        append(80, 1, 13, SentSequences.ofNamedProducer(0, 0));
     }
 
     @Test
     void aBatchWhoseSequencesHaveGapsIsKnownByItsFirstAndItsLast() {
         append(5, 1, 10);
         // 10, 20, 21 and 22
-        append(19, 4, 11, new SentSequences(10, 5));
+        append(19, 4, 11, SentSequences.ofNamedProducer(10, 5));
         append(30, 1, 15);
-        assertThat(states.check(batch(19, 4, 0), new SentSequences(10, 5)))
+        assertThat(states.check(batch(19, 4, 0), SentSequences.ofNamedProducer(10, 5)))
                 .isEqualTo(new SequenceCheckResult.Duplicate(11, 14));
         assertThat(check(22, 1)).isEqualTo(new SequenceCheckResult.Duplicate(14, 14));
         assertThat(check(21, 2)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
-        assertThat(states.check(batch(19, 2, 0), new SentSequences(10, 0)))
+        assertThat(states.check(batch(19, 2, 0), SentSequences.ofNamedProducer(10, 0)))
                 .isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
         assertThat(check(10, 1)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
         assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "skipped sequences 6 to 9");
         assertRefused(
-                states.check(batch(29, 2, 0), new SentSequences(22, 21)),
+                states.check(batch(29, 2, 0), SentSequences.ofNamedProducer(22, 21)),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE,
                 "skipped sequences 23 to 29");
     }
@@ -223,27 +223,29 @@ final class NamedProducerSequenceCheckerTest {
     @Test
     void anotherReplicaKnowsTheLastSequencesAndTakesWhatIsBelowForWritten() {
         append(5, 1, 10);
-        append(19, 4, 11, new SentSequences(10, 5));
+        append(19, 4, 11, SentSequences.ofNamedProducer(10, 5));
         ProducerStates follower =
                 ProducerStates.of(ProducerSnapshotCodec.decode(ProducerSnapshotCodec.encode(states.entries()))
                         .orElseThrow());
 
         assertThat(follower.check(batch(10, 1, 0))).isEqualTo(new SequenceCheckResult.Duplicate(-1, 14));
         assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheckResult.Duplicate(-1, 14));
-        assertThat(follower.check(batch(19, 4, 0), new SentSequences(10, 5)))
+        assertThat(follower.check(batch(19, 4, 0), SentSequences.ofNamedProducer(10, 5)))
                 .isEqualTo(new SequenceCheckResult.Duplicate(11, 14));
-        assertThat(follower.check(batch(23, 2, 0), new SentSequences(22, 21)))
+        assertThat(follower.check(batch(23, 2, 0), SentSequences.ofNamedProducer(22, 21)))
                 .isInstanceOf(SequenceCheckResult.Refused.class);
-        assertThat(follower.check(batch(30, 2, 0), new SentSequences(25, 22)))
+        assertThat(follower.check(batch(30, 2, 0), SentSequences.ofNamedProducer(25, 22)))
                 .isInstanceOf(SequenceCheckResult.New.class);
     }
 
     @Test
     void sentSequencesThatContradictTheBatchAreRejected() {
         assertRefused(
-                states.check(batch(5, 2, 0), new SentSequences(6, 0)), ErrorCode.INVALID_REQUEST, "first_sequence 6");
+                states.check(batch(5, 2, 0), SentSequences.ofNamedProducer(6, 0)),
+                ErrorCode.INVALID_REQUEST,
+                "first_sequence 6");
         assertRefused(
-                states.check(batch(5, 2, 0), new SentSequences(0, 5)),
+                states.check(batch(5, 2, 0), SentSequences.ofNamedProducer(0, 5)),
                 ErrorCode.INVALID_REQUEST,
                 "previous_sequence 5");
     }
@@ -261,7 +263,9 @@ final class NamedProducerSequenceCheckerTest {
 
         states.appended(ofUser("bob", 1_000_000, 11), 1_000);
 
-        assertThat(states.check(ofUser("alice", 6, 0), new SentSequences(0, 5).sentAs(ID)))
+        assertThat(states.check(
+                        ofUser("alice", 6, 0),
+                        SentSequences.ofNamedProducer(0, 5).sentAs(ID)))
                 .isEqualTo(SequenceCheckResult.NEW);
         assertThat(states.check(ofUser("bob", 6, 0), sent)).isInstanceOf(SequenceCheckResult.Duplicate.class);
     }

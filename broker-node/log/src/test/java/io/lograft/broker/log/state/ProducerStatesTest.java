@@ -94,7 +94,7 @@ final class ProducerStatesTest {
 
     @Test
     void sequencesWrapFromTheGreatestIntToZero() {
-        states.restore(new ProducerStates.Entry(ID, (short) 0, Integer.MAX_VALUE - 3, Integer.MAX_VALUE - 2, 9, 1));
+        states.restore(ProducerStates.Entry.fromLog(ID, (short) 0, Integer.MAX_VALUE - 3, Integer.MAX_VALUE - 2, 9, 1));
         append(0, Integer.MAX_VALUE - 1, 4, 10);
         assertThat(check(0, Integer.MAX_VALUE - 1, 4)).isEqualTo(new SequenceCheckResult.Duplicate(10, 13));
         append(0, 2, 1, 14);

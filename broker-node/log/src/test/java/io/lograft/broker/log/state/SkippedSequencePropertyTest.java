@@ -87,7 +87,8 @@ final class SkippedSequencePropertyTest {
 
     private void lead(long id) {
         Stored batch = append(id, newest(id), false);
-        states.noteFirst(batch.header(), new SentSequences(batch.sequences().getFirst(), 0));
+        states.noteFirst(
+                batch.header(), SentSequences.ofNamedProducer(batch.sequences().getFirst(), 0));
     }
 
     /** The batch begins below the newest sequence, and may end above it. */

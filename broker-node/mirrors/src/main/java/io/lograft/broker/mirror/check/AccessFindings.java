@@ -153,7 +153,7 @@ public record AccessFindings(CheckedTopics topics, SourceAccess source, AclEvalu
         if (topics.image().access().containsKey(rule.key())) {
             return true;
         }
-        CallerIdentity user = new CallerIdentity(
+        CallerIdentity user = CallerIdentity.withoutExpiry(
                 rule.principal().substring(rule.principal().indexOf(':') + 1),
                 CallerIdentity.Proof.PASSWORD,
                 rule.host());

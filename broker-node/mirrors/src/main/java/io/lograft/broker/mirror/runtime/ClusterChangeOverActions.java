@@ -187,7 +187,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
         offsets.forEach((partition, offset) -> image.topic(partition.topic())
                 .ifPresent(topic -> positions.put(
                         new PartitionId(topic.id(), partition.partition()),
-                        new SourceClusterClient.Position(offset, ""))));
+                        SourceClusterClient.Position.atOffset(offset, ""))));
         attempt(() -> await(context.peers().commit(group, positions, CommittedOffset.MIRRORED_UNLESS_OWN)));
     }
 

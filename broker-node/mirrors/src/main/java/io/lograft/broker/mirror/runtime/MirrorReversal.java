@@ -99,7 +99,7 @@ record MirrorReversal(MirrorContext context, Mirror mirror, MirrorTopicSync topi
             return;
         }
         Map<PartitionId, Position> positions = new LinkedHashMap<>();
-        offsets.forEach((partition, offset) -> positions.put(partition, new Position(offset, "")));
+        offsets.forEach((partition, offset) -> positions.put(partition, Position.atOffset(offset, "")));
         await(context.peers().commit(group.name(), positions, CommittedOffset.MIRRORED));
     }
 }

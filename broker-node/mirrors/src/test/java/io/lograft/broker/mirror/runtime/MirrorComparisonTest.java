@@ -294,11 +294,15 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
     @Test
     void groupsThatAreHiddenOrStillRunAtTheSourceAreNamed() {
-        groups.put("hidden", new GroupState(false, Map.of(), GroupState.Kind.FORBIDDEN));
+        groups.put("hidden", new GroupState(false, Map.of(), GroupState.Kind.FORBIDDEN, Map.of(), Set.of()));
         groups.put(
                 "billing",
                 new GroupState(
-                        true, Map.of(ORDERS, new SourceClusterClient.Position(3, "")), GroupState.Kind.CONSUMERS));
+                        true,
+                        Map.of(ORDERS, SourceClusterClient.Position.atOffset(3, "")),
+                        GroupState.Kind.CONSUMERS,
+                        Map.of(),
+                        Set.of()));
 
         assertThat(findings())
                 .extracting(MirrorFinding::kind, MirrorFinding::subjects)
@@ -311,9 +315,9 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
     @Test
     void aChangelogThatStaysBehindIsSeriousIfItsApplicationsOffsetsAreCopied() {
         change(new MirrorChange.Select("old", List.of(), List.of(".*-totals-changelog")));
-        var offsets = Map.of(ORDERS, new SourceClusterClient.Position(3, ""));
-        groups.put("count", new GroupState(false, offsets, GroupState.Kind.CONSUMERS));
-        groups.put("count-v2", new GroupState(false, Map.of(), GroupState.Kind.CONSUMERS));
+        var offsets = Map.of(ORDERS, SourceClusterClient.Position.atOffset(3, ""));
+        groups.put("count", new GroupState(false, offsets, GroupState.Kind.CONSUMERS, Map.of(), Set.of()));
+        groups.put("count-v2", new GroupState(false, Map.of(), GroupState.Kind.CONSUMERS, Map.of(), Set.of()));
         List.of("count-totals-changelog", "count-v2-totals-changelog", "other-totals-changelog", "count-sums-changelog")
                 .forEach(this::offer);
         assertThat(inTask(readTopics()::apply)).isEmpty();
@@ -399,7 +403,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
                                                 name -> name,
                                                 name -> new SourceClusterClient.Settings(Map.of(), Set.of(), "")));
                             case "brokerSettings" -> new SourceClusterClient.Settings(brokerSettings, Set.of(), "");
-                            case "acls" -> new SourceClusterClient.Acls(rules, List.of(), List.of());
+                            case "acls" -> new SourceClusterClient.Acls(rules, List.of(), List.of(), true);
                             case "groups" -> groups;
                             default -> throw new AssertionError(method);
                         });

@@ -237,7 +237,8 @@ final class MirrorOwnershipTest {
                                                     name -> name,
                                                     name -> new SourceClusterClient.Settings(
                                                             Map.copyOf(settings), Set.of(), "")));
-                                case "acls" -> new SourceClusterClient.Acls(List.copyOf(rules), List.of(), List.of());
+                                case "acls" ->
+                                    new SourceClusterClient.Acls(List.copyOf(rules), List.of(), List.of(), true);
                                 default -> throw new AssertionError(method.getName());
                             }));
         }

@@ -153,7 +153,8 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     private static CallerIdentity explainedUser(ExplainAccessRequest request, String host) {
         TokenGroups groups = TokenGroups.of(request.getGroupsList());
         if (groups.isEmpty()) {
-            return new CallerIdentity(Names.checkUser(request.getUser()), CallerIdentity.Proof.CERTIFICATE, host);
+            return CallerIdentity.withoutExpiry(
+                    Names.checkUser(request.getUser()), CallerIdentity.Proof.CERTIFICATE, host);
         }
         return request.getUser().isEmpty()
                 ? CallerIdentity.anyMemberOf(groups, host)

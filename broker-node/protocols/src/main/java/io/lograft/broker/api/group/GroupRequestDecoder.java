@@ -53,7 +53,8 @@ public final class GroupRequestDecoder {
                                 .map(Caller::patternReader)
                                 .orElse("")),
                 partitions(message.getOwnedList()),
-                Math.max(0, message.getMaxWaitMs()));
+                Math.max(0, message.getMaxWaitMs()),
+                Set.of());
     }
 
     private static GroupMemberIdentity identity(
@@ -95,7 +96,8 @@ public final class GroupRequestDecoder {
                         .map(protocol -> new GroupRequest.Protocol(
                                 protocol.getName(),
                                 OpaqueBytes.of(protocol.getMetadata().toByteArray())))
-                        .toList());
+                        .toList(),
+                "");
     }
 
     static GroupRequest.Sync of(SyncGroupRequest message) {
@@ -135,6 +137,7 @@ public final class GroupRequestDecoder {
                                 offset.getOffset(),
                                 offset.hasLeaderEpoch() ? offset.getLeaderEpoch() : -1,
                                 offset.getMetadata()))
-                        .toList());
+                        .toList(),
+                GroupRequest.CommitRules.NATIVE);
     }
 }

@@ -145,7 +145,9 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             serve(
                     client,
                     () -> new GroupRequest.FetchStableOffsets(
-                            request.getGroupId(), GroupRequestDecoder.partitions(request.getStablePartitionsList())),
+                            request.getGroupId(),
+                            GroupRequestDecoder.partitions(request.getStablePartitionsList()),
+                            GroupRequest.MemberRef.OUTSIDER),
                     (decoded, cancelled) -> coordination
                             .fetchStableOffsets(decoded, cancelled)
                             .thenApply(reply -> busyIfPending(decoded, reply))
@@ -155,7 +157,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         }
         serve(
                 client,
-                () -> new GroupRequest.FetchOffsets(request.getGroupId()),
+                () -> new GroupRequest.FetchOffsets(request.getGroupId(), GroupRequest.MemberRef.OUTSIDER),
                 coordination::fetchOffsets,
                 (decoded, reply) -> GroupResponseEncoder.offsets(reply));
     }

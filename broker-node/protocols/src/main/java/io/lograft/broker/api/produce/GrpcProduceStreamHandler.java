@@ -183,8 +183,9 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
                 acks(request),
                 limits.timeoutMs(request.getTimeoutMs()),
                 request.getCurrentLeaderEpoch(),
-                new SentSequences(request.getFirstSequence(), request.getPreviousSequence()),
-                caller.flatMap(Caller::producerUser));
+                SentSequences.ofNamedProducer(request.getFirstSequence(), request.getPreviousSequence()),
+                caller.flatMap(Caller::producerUser),
+                Optional.empty());
         return request.getTransactionalId().isEmpty()
                 ? batch
                 : batch.inTransaction(request.getTransactionalId(), TransactionProtocolVersion.V2);

@@ -23,7 +23,8 @@ final class KafkaRequestMemoryPool {
 
     static final int SMALL_BYTES_MAX = 4 << 10;
 
-    private static final Flow WAITS = new Flow(Problem.REQUESTS_FAILING, "Kafka requests that wait for memory");
+    private static final Flow WAITS =
+            Flow.withoutOffset(Problem.REQUESTS_FAILING, "Kafka requests that wait for memory");
 
     private final TenantByteBudget small;
     private final TenantByteBudget ordinary;

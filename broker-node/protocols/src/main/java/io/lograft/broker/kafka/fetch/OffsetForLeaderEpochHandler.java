@@ -8,6 +8,7 @@ import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.model.Isolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,8 @@ public final class OffsetForLeaderEpochHandler implements KafkaRequestHandler {
                 open.add(offsets.find(new OffsetLookupQuery(
                                 cluster.partition(topic.topic(), Uuid.ZERO_UUID, requested.partition()),
                                 requested.currentLeaderEpoch(),
-                                new Position.EndOfEpoch(requested.leaderEpoch())))
+                                new Position.EndOfEpoch(requested.leaderEpoch()),
+                                Isolation.UNCOMMITTED))
                         .thenAccept(finding -> fill(end, finding)));
             }
             response.topics().add(result);

@@ -67,7 +67,7 @@ public final class GroupAdminHandlers {
     /** Presents a group that has only committed offsets as a classic group, as Kafka does. */
     static GroupOverview toKafkaView(GroupOverview group) {
         return group.hasOnlyOffsets()
-                ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())
+                ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of(), List.of())
                 : group;
     }
 

@@ -93,7 +93,8 @@ public final class ProduceHandler implements KafkaRequestHandler {
                             limits.timeoutMs(request.timeoutMs()),
                             -1,
                             SentSequences.NONE,
-                            call.caller().producerUser());
+                            call.caller().producerUser(),
+                            Optional.empty());
                     intake.accept(
                             transactionalId.isEmpty()
                                     ? batch

@@ -60,7 +60,8 @@ record ShareAcknowledgedRange(long first, long last, List<Byte> types) {
             for (int at = 1; at <= types.size(); at++) {
                 if (at == types.size() || !types.get(at).equals(types.get(start))) {
                     long last = at == types.size() ? range.last : range.first + at - 1;
-                    settlements.add(new QueueSettlement(range.first + start, last, KINDS.get(types.get(start))));
+                    settlements.add(new QueueSettlement(
+                            range.first + start, last, KINDS.get(types.get(start)), QueueSettlement.BY_POLICY, ""));
                     start = at;
                 }
             }

@@ -180,7 +180,7 @@ public final class ShareGroupOffsetAdminHandlers {
                                 topic,
                                 partition.partitionIndex(),
                                 denial,
-                                new QueuePartitionAdminOperation.Reset(partition.startOffset()))
+                                QueuePartitionAdminOperation.Reset.toOffset(partition.startOffset()))
                         .thenApply(report -> new AlterShareGroupOffsetsResponsePartition()
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(KafkaErrors.code(call.api(), report.error()))

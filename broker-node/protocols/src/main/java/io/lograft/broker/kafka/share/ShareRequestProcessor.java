@@ -11,6 +11,7 @@ import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -224,7 +225,8 @@ final class ShareRequestProcessor {
                         request.maxRecords(),
                         Math.clamp(request.maxBytes(), 1, Math.max(1, bytesMax)),
                         request.shareAcquireMode() == ShareFetchAndAckHandlers.RECORD_LIMIT,
-                        denied.isEmpty() ? request.maxWaitMs() : 0));
+                        denied.isEmpty() ? request.maxWaitMs() : 0,
+                        WorkerIsolation.UNKNOWN));
         var _ = call.blockingOthers().thenRun(session.worker()::stopWaiting);
         return acquired.thenApply(found -> {
             List<QueueAcquireResult> all = new ArrayList<>(denied);
@@ -270,8 +272,12 @@ final class ShareRequestProcessor {
                 .settle(
                         id,
                         acquired.ranges().stream()
-                                .map(span ->
-                                        new QueueSettlement(span.first(), span.last(), QueueSettlement.Kind.UNTRIED))
+                                .map(span -> new QueueSettlement(
+                                        span.first(),
+                                        span.last(),
+                                        QueueSettlement.Kind.UNTRIED,
+                                        QueueSettlement.BY_POLICY,
+                                        ""))
                                 .toList());
         // The client's next request gets the denial, and releases the member's other records.
         return QueueAcquireResult.refused(id, ErrorCode.NONE, "");

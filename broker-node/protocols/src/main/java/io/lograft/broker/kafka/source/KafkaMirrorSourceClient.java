@@ -348,7 +348,7 @@ public final class KafkaMirrorSourceClient implements SourceClusterClient {
                                 + ". There, the mirror's user needs Describe on the cluster");
                     }
                     check(error.code(), "the list of ACLs");
-                    Acls acls = new Acls(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+                    Acls acls = new Acls(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), true);
                     for (AclBinding binding : DescribeAclsResponse.aclBindings(response.acls())) {
                         try {
                             acls.rules().add(AclHandlers.rule(binding));

@@ -48,7 +48,8 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                         if (group.groupType().equalsIgnoreCase("share")) {
                             found.put(
                                     group.groupId(),
-                                    new SourceClusterClient.GroupState(hasMembers(group), Map.of(), Kind.QUEUE));
+                                    new SourceClusterClient.GroupState(
+                                            hasMembers(group), Map.of(), Kind.QUEUE, Map.of(), Set.of()));
                         } else {
                             consumers.add(group);
                         }
@@ -81,7 +82,7 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
     static SourceClusterClient.GroupState state(ListedGroup listed, OffsetFetchResponseGroup response) {
         // A user who may describe the cluster is told of all groups.
         if (response.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
-            return new SourceClusterClient.GroupState(hasMembers(listed), Map.of(), Kind.FORBIDDEN);
+            return new SourceClusterClient.GroupState(hasMembers(listed), Map.of(), Kind.FORBIDDEN, Map.of(), Set.of());
         }
         // A group may be deleted after it was listed.
         if (response.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
@@ -95,10 +96,10 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                         .filter(partition -> partition.errorCode() == Errors.NONE.code())
                         .forEach(partition -> offsets.put(
                                 new TopicPartition(topic.name(), partition.partitionIndex()),
-                                new SourceClusterClient.Position(
+                                SourceClusterClient.Position.atOffset(
                                         partition.committedOffset(),
                                         Objects.requireNonNullElse(partition.metadata(), "")))));
-        return new SourceClusterClient.GroupState(hasMembers(listed), offsets, Kind.CONSUMERS);
+        return new SourceClusterClient.GroupState(hasMembers(listed), offsets, Kind.CONSUMERS, Map.of(), Set.of());
     }
 
     private static boolean hasMembers(ListedGroup listed) {

@@ -34,8 +34,8 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
      */
     CompletableFuture<Map<String, GroupState>> read(Map<String, GroupState> listed) {
         Map<String, GroupState> found = new TreeMap<>();
-        listed.forEach((name, queue) ->
-                found.put(name, new GroupState(queue.hasMembers(), Map.of(), GroupState.Kind.FORBIDDEN)));
+        listed.forEach((name, queue) -> found.put(
+                name, new GroupState(queue.hasMembers(), Map.of(), GroupState.Kind.FORBIDDEN, Map.of(), Set.of())));
         List<String> names = connections.supports(broker, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0)
                 ? List.copyOf(listed.keySet())
                 : List.of();

@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +16,12 @@ class GroupResponseEncoderTest {
     @Test
     void aNegativeOffsetIsNoPosition() {
         TopicId topic = new TopicId(1, 1);
-        GroupReply reply = new GroupReply.Offsets(new TreeMap<>(Map.of(
-                new PartitionId(topic, 0), new CommittedOffset(-2, -1, "", 0),
-                new PartitionId(topic, 1), new CommittedOffset(0, -1, "", 0))));
+        GroupReply reply = new GroupReply.Offsets(
+                new TreeMap<>(Map.of(
+                        new PartitionId(topic, 0), new CommittedOffset(-2, -1, "", 0, 0, -1),
+                        new PartitionId(topic, 1), new CommittedOffset(0, -1, "", 0, 0, -1))),
+                Set.of(),
+                Map.of());
 
         assertThat(GroupResponseEncoder.offsets(reply).getOffsetsList())
                 .extracting(offset -> offset.getPartition())
@@ -28,9 +32,12 @@ class GroupResponseEncoderTest {
     @Test
     void aMirroredOffsetCountsAsOlderThanAnyRecord() {
         TopicId topic = new TopicId(1, 1);
-        GroupReply reply = new GroupReply.Offsets(new TreeMap<>(Map.of(
-                new PartitionId(topic, 0), new CommittedOffset(5, CommittedOffset.MIRRORED, "", 9_000),
-                new PartitionId(topic, 1), new CommittedOffset(5, -1, "", 9_000))));
+        GroupReply reply = new GroupReply.Offsets(
+                new TreeMap<>(Map.of(
+                        new PartitionId(topic, 0), new CommittedOffset(5, CommittedOffset.MIRRORED, "", 9_000, 0, -1),
+                        new PartitionId(topic, 1), new CommittedOffset(5, -1, "", 9_000, 0, -1))),
+                Set.of(),
+                Map.of());
 
         assertThat(GroupResponseEncoder.offsets(reply).getOffsetsList())
                 .extracting(offset -> offset.getCommittedAtMs())

@@ -14,18 +14,26 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.CommitModes;
+import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.LocalReplicaDescriber;
@@ -35,6 +43,7 @@ import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -47,6 +56,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
+import io.lograft.record.SentSequences;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
@@ -54,6 +64,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -102,7 +113,7 @@ final class LeaderOffsetsTest {
                 LogDirectory.open(disk, "boot"),
                 BareHost.setup(loops, storage),
                 registry,
-                new ReplicaDependencies(
+                withoutTransactions(
                         new ReplicationServer(() -> "cluster", registry),
                         new FollowerToLeaderStreams(
                                 metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
@@ -314,7 +325,7 @@ final class LeaderOffsetsTest {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(registry.find(ORDERS)
                         .orElseThrow()
-                        .produce(new ProduceBatchRequest(
+                        .produce(request(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -332,18 +343,18 @@ final class LeaderOffsetsTest {
         known = new PartitionLeaderLookup.NotLeaderError(ErrorCode.NOT_LEADER, "led elsewhere", leader, configurations);
         BareHost.configure(
                 host,
-                new DesiredReplicaState(
+                unthrottled(
                         ORDERS,
                         new TopicPartition("orders", ORDERS.partition()),
                         LogConfig.DEFAULTS,
                         ProduceRules.of(1 << 20),
-                        new PartitionLeaderAndIsr(
+                        leaderAndIsr(
                                 SELF,
                                 7,
                                 leader,
                                 configurations,
                                 configurations,
-                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)),
+                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true, false)),
                                 1,
                                 FlushMode.COMMIT,
                                 -1)));
@@ -351,5 +362,94 @@ final class LeaderOffsetsTest {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         storage.execute(() -> storage.execute(() -> passed.complete(null)));
         passed.get(20, TimeUnit.SECONDS);
+    }
+
+    /** Creates the dependencies for replicas without transactions. */
+    private static ReplicaDependencies withoutTransactions(
+            ReplicationServer followers,
+            FollowerToLeaderStreams leaders,
+            ReplicaControllerPort proposals,
+            Executor flushThreads,
+            ReplicaDependencies.StorageFailures failures,
+            DiskSpaceBudget diskBudget,
+            BrokerMetrics metrics) {
+        return new ReplicaDependencies(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new TransactionCoordinatorPort());
+    }
+
+    /** Creates a request for a batch that was sent without additional sequence information. */
+    private static ProduceBatchRequest request(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            ProduceBatchRequest.Reply reply,
+            FlushableMessageStream stream) {
+        return new ProduceBatchRequest(
+                batch,
+                header,
+                acks,
+                arrivedNs,
+                timeoutMs,
+                clientLeaderEpoch,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                null,
+                reply,
+                stream);
+    }
+
+    /** Creates a specification without remote storage or throttled followers. */
+    private static DesiredReplicaState unthrottled(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration) {
+        return new DesiredReplicaState(
+                id,
+                name,
+                log,
+                produce,
+                configuration,
+                DesiredReplicaState.Joining.NONE,
+                false,
+                RemoteLogConfigAndRange.NONE,
+                OffsetGaps.NONE);
+    }
+
+    /** Creates the configuration for a topic that was never renamed, with the commit mode COMMIT. */
+    private static PartitionLeaderAndIsr leaderAndIsr(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<PartitionLeaderAndIsr.Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        return new PartitionLeaderAndIsr(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0,
+                CommitModes.COMMIT,
+                ElectionState.NONE);
     }
 }

@@ -11,7 +11,6 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Acks;
@@ -50,7 +49,7 @@ final class GrpcProduceStreamHandlerTest {
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final ProduceServiceApi.Environment environment = new ProduceServiceApi.Environment(
-            new ProduceBatchDispatcher.Environment(broker.registry(), new NothingElse(), broker.loops()),
+            ProduceBatchDispatcherFixture.environment(broker.registry(), new NothingElse(), broker.loops()),
             new NothingElse(),
             new ProduceLimits(1 << 16, 1 << 20, 1_000, 1_000),
             new ProduceBacklogLimiter(1 << 20, new HeapBudget(MemoryPlan.ofHeap(HEAP_BYTES))));

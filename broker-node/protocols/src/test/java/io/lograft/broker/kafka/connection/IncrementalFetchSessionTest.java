@@ -15,6 +15,7 @@ import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Arrays;
@@ -119,7 +120,8 @@ final class IncrementalFetchSessionTest {
                 new Conditions(broker.metadata().image(), TestAccess.user("ann"), "", (byte) 0, (short) 17), () -> {});
         List<FetchSessionPartition> opened = session.active();
         for (FetchSessionPartition partition : opened) {
-            FetchStartPosition start = new FetchStartPosition(4, -1, -1, FetchStartPosition.Style.REQUEST);
+            FetchStartPosition start =
+                    new FetchStartPosition(4, -1, -1, FetchStartPosition.Style.REQUEST, Isolation.UNCOMMITTED, "");
             PartitionFetchCursor cursor = replicas.reader(new NothingElse(), FetchBatchSource.LOCAL)
                     .open(FuzzedBroker.LED, start, Tenant.UNKNOWN, time.loop(), partition::wake);
             assertThat(cursor.poll()).isFalse();

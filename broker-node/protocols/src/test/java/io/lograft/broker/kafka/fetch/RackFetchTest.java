@@ -59,7 +59,7 @@ final class RackFetchTest {
         broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, STREAM));
         broker.deliver(
                 FOLLOWED,
-                new ReplicaEvent.FollowingReceived(STREAM, LEADER_EPOCH, FOLLOW_NUMBER, 4, false, 2, null, 0));
+                new ReplicaEvent.FollowingReceived(STREAM, LEADER_EPOCH, FOLLOW_NUMBER, 4, false, 2, null, 0, null));
     }
 
     @AfterEach

@@ -47,7 +47,7 @@ final class ProducersTest {
 
     @Test
     void aRefusedBatchNamesItsRecordsAtFault() {
-        broker.checkBy(new ProduceRules(1 << 16, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS));
+        broker.checkBy(ProduceRules.writable(1 << 16, CompressionRules.DEFAULTS, TimestampRules.DEFAULTS));
         long never = Long.MAX_VALUE / 2;
         PartitionProduceResponse refused = produce(BatchOptions.plain(Compression.NONE), 1_000, never, 1_000, never);
 

@@ -10,8 +10,10 @@ import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -48,7 +50,8 @@ final class ShareSessionTest {
     @Test
     void aFetchOfNoBytesAsksForNoRecords() {
         ask(client, fetch(0).setMaxBytes(0));
-        assertThat(queues.demands).containsExactly(new QueueAcquireRequest(List.of(), 10, 1, false, 500));
+        assertThat(queues.demands)
+                .containsExactly(new QueueAcquireRequest(List.of(), 10, 1, false, 500, WorkerIsolation.UNKNOWN));
     }
 
     @Test
@@ -65,7 +68,8 @@ final class ShareSessionTest {
                         .setLastOffset(6)
                         .setDeliveryCount((short) 2));
         assertThat(queues.demands)
-                .containsExactly(new QueueAcquireRequest(List.of(FuzzedBroker.LED), 10, 1_000, true, 500));
+                .containsExactly(new QueueAcquireRequest(
+                        List.of(FuzzedBroker.LED), 10, 1_000, true, 500, WorkerIsolation.UNKNOWN));
     }
 
     @Test
@@ -238,11 +242,11 @@ final class ShareSessionTest {
     private static QueueAcquireResult leased(int bytes) {
         return new QueueAcquireResult(
                 FuzzedBroker.LED,
-                ErrorCode.NONE,
-                "",
+                new Failure(ErrorCode.NONE, ""),
                 List.of(ByteBuffer.allocate(bytes)),
                 List.of(new QueueLeasedRange(4, 6, 2)),
-                30_000);
+                30_000,
+                false);
     }
 
     private static AcknowledgementBatch range(long first, long last, int... types) {

@@ -17,9 +17,4 @@ public record GroupOffsetsForBackup(
         int partition,
         int leaderEpoch,
         List<BackedUpGroupOffset> offsets,
-        Set<PendingTransaction> pending) {
-    public GroupOffsetsForBackup(
-            BackupObjectKeys kind, int partition, int leaderEpoch, List<BackedUpGroupOffset> offsets) {
-        this(kind, partition, leaderEpoch, offsets, Set.of());
-    }
-}
+        Set<PendingTransaction> pending) {}

@@ -14,6 +14,7 @@ import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.Isolation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +110,10 @@ public record RestorePointQueryHandler(
     /** A new leader's view may lag behind what was acknowledged, so the end is asked for as a client does. */
     private CompletableFuture<Optional<PartitionResponse>> end(PartitionQuery query) {
         return offsets.find(new OffsetLookupQuery(
-                        query.partition(), query.leaderEpoch(), new OffsetLookupQuery.Position.Latest()))
+                        query.partition(),
+                        query.leaderEpoch(),
+                        new OffsetLookupQuery.Position.Latest(),
+                        Isolation.UNCOMMITTED))
                 // The topic may be a coordinators' one, of which this broker has only just heard.
                 .thenApply(finding -> finding instanceof OffsetLookupResult.Found end
                                 && kindOf(query).isEmpty()
@@ -123,6 +127,12 @@ public record RestorePointQueryHandler(
             uploads.uploadNow(query.partition(), query.uploadBelow());
         }
         return new PartitionResponse(
-                query.partition(), List.of(), Set.of(), view.logStartOffset(), view.lastStableOffset(), highWatermark);
+                query.partition(),
+                List.of(),
+                Set.of(),
+                view.logStartOffset(),
+                view.lastStableOffset(),
+                highWatermark,
+                Optional.empty());
     }
 }

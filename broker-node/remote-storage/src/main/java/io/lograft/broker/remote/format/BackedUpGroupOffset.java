@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  */
 public record BackedUpGroupOffset(
         String group, PartitionId partition, UnfinishedQueueRecords unfinished, String metadata) {
-    public BackedUpGroupOffset(String group, PartitionId partition, long offset, String metadata) {
-        this(group, partition, UnfinishedQueueRecords.allFrom(offset), metadata);
+    /** Creates a position from which all records are unfinished. */
+    public static BackedUpGroupOffset atOffset(String group, PartitionId partition, long offset, String metadata) {
+        return new BackedUpGroupOffset(group, partition, UnfinishedQueueRecords.allFrom(offset), metadata);
     }
 
     public long offset() {
@@ -40,7 +41,7 @@ public record BackedUpGroupOffset(
     }
 
     public static BackedUpGroupOffset read(DataInputStream in) throws IOException {
-        return new BackedUpGroupOffset(
+        return BackedUpGroupOffset.atOffset(
                 RemoteFileEnvelope.readText(in),
                 RemoteFileEnvelope.readPartition(in),
                 in.readLong(),
@@ -56,7 +57,7 @@ public record BackedUpGroupOffset(
     /** Creates a queue's entry. A {@link #deadLetterEpoch} is stored in place of the offset metadata. */
     public static BackedUpGroupOffset ofQueue(
             String queue, PartitionId partition, long offset, OptionalInt letterEpoch) {
-        return new BackedUpGroupOffset(
+        return BackedUpGroupOffset.atOffset(
                 queue, partition, offset, letterEpoch.isPresent() ? "redriven:" + letterEpoch.getAsInt() : "");
     }
 

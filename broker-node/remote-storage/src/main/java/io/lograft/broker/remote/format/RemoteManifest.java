@@ -46,17 +46,6 @@ public record RemoteManifest(
         entries = List.copyOf(entries);
     }
 
-    /** Creates a manifest that holds no deleted records. */
-    public RemoteManifest(
-            PartitionId id,
-            long generation,
-            Topic topic,
-            RemoteExtent extent,
-            long tombstonesNeededFrom,
-            List<RemoteObject> entries) {
-        this(id, generation, topic, extent, tombstonesNeededFrom, entries, HeldObjects.NONE);
-    }
-
     /** Returns the held entries and then the others. None of their keys may be deleted. */
     public List<RemoteObject> referencedEntries() {
         return held.isEmpty()

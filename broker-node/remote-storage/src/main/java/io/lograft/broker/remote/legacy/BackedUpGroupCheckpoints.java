@@ -75,7 +75,7 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
             if (read.contains(id)) {
                 lowest.put(id, offset);
             } else if (offset.isStart()) {
-                lowest.put(id, new BackedUpGroupOffset(group, id, 0, ""));
+                lowest.put(id, BackedUpGroupOffset.atOffset(group, id, 0, ""));
             }
         }
         for (Checkpoint since : checkpoints.subList(checkpoints.lastIndexOf(checkpoint), checkpoints.size())) {

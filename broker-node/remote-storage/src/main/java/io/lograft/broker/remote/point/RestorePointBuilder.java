@@ -66,11 +66,11 @@ public final class RestorePointBuilder {
      * @param saved if present, the query only tells what a saved point needs, and has no response
      */
     public record PartitionQuery(
-            PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved, GroupRange groups) {
-        public PartitionQuery(PartitionId partition, int leaderEpoch, long uploadBelow, Optional<Announcement> saved) {
-            this(partition, leaderEpoch, uploadBelow, saved, GroupRange.ALL);
-        }
-    }
+            PartitionId partition,
+            int leaderEpoch,
+            long uploadBelow,
+            Optional<Announcement> saved,
+            GroupRange groups) {}
 
     /** The groups of a coordinator from an id on, up to the one with which their offsets take {@code bytesMax}. */
     public record GroupRange(String fromGroup, long bytesMax) {
@@ -95,17 +95,7 @@ public final class RestorePointBuilder {
             long startOffset,
             long stableOffset,
             long highWatermark,
-            Optional<String> nextGroup) {
-        public PartitionResponse(
-                PartitionId partition,
-                List<BackedUpGroupOffset> positions,
-                Set<PendingTransaction> pending,
-                long startOffset,
-                long stableOffset,
-                long highWatermark) {
-            this(partition, positions, pending, startOffset, stableOffset, highWatermark, Optional.empty());
-        }
-    }
+            Optional<String> nextGroup) {}
 
     /** The coordinators share this size for their pages in one round of queries. */
     private static final int ROUND_BYTES = 1 << 20;
@@ -366,7 +356,8 @@ public final class RestorePointBuilder {
                         .filter(known -> partition.hasLeader())
                         .ifPresent(known -> queries.computeIfAbsent(
                                         new BrokerId(partition.leader()), first -> new ArrayList<>())
-                                .add(new PartitionQuery(id, partition.leaderEpoch(), 0, Optional.of(known))));
+                                .add(new PartitionQuery(
+                                        id, partition.leaderEpoch(), 0, Optional.of(known), GroupRange.ALL)));
             }
         }
         return queries;

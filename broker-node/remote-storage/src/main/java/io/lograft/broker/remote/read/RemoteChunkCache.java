@@ -77,9 +77,6 @@ final class RemoteChunkCache {
      * @param batches the verified chunk, if it was downloaded together with the index
      */
     record Location(RemoteObject object, RemoteObjectIndex index, int number, Optional<ByteBuffer> batches) {
-        Location(RemoteObject object, RemoteObjectIndex index, int number) {
-            this(object, index, number, Optional.empty());
-        }
 
         RemoteObjectIndex.Chunk chunk() {
             return index.chunks().get(number);

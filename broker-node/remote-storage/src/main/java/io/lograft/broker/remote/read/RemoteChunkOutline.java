@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -223,7 +224,8 @@ final class RemoteChunkOutline {
                     sizeBytes() + BatchHeader.SIZE_BYTES,
                     chunk.maxTimestampMs(),
                     0);
-            return new RemoteChunkCache.Location(object, new RemoteObjectIndex(List.of(asChunk), aborted), 0);
+            return new RemoteChunkCache.Location(
+                    object, new RemoteObjectIndex(List.of(asChunk), aborted), 0, Optional.empty());
         }
 
         /** Verifies the downloaded bytes, and returns them as batches. A part of a batch becomes a batch of its own. */

@@ -57,8 +57,9 @@ public final class RemoteLogReader implements FetchBatchSource {
      * @param smallObjectBytes an object up to this size is downloaded with one request, together with its index
      */
     public record Sizes(long cacheBytes, long moreIndexBytes, int smallObjectBytes) {
-        public Sizes(long cacheBytes, long moreIndexBytes) {
-            this(cacheBytes, moreIndexBytes, RemoteChunkCache.USUAL_BYTES);
+        /** Creates sizes in which an object is small if it fits into a usual chunk. */
+        public static Sizes withUsualChunks(long cacheBytes, long moreIndexBytes) {
+            return new Sizes(cacheBytes, moreIndexBytes, RemoteChunkCache.USUAL_BYTES);
         }
     }
 
@@ -452,7 +453,7 @@ public final class RemoteLogReader implements FetchBatchSource {
         /** A small object is one chunk, and takes one request. If it is damaged, its intact chunks are read one by one. */
         private CompletableFuture<RemoteChunkCache.Location> locateIn(RemoteObject object, long offset) {
             Function<RemoteObjectIndex, RemoteChunkCache.Location> byIndex =
-                    index -> new RemoteChunkCache.Location(object, index, index.chunkOf(offset));
+                    index -> new RemoteChunkCache.Location(object, index, index.chunkOf(offset), Optional.empty());
             if (!isSmallObject(object)) {
                 return catalog.index(object).thenApply(byIndex);
             }

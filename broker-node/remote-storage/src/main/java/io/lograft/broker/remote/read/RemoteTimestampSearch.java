@@ -134,7 +134,8 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
                     .thenCompose(index -> firstAmong(
                             within(index).filter(chunk -> chunk.maxTimestampMs() >= timestampMs),
                             chunk -> firstIn(
-                                    new RemoteChunkCache.Location(object, index, index.chunkOf(chunk.baseOffset())),
+                                    new RemoteChunkCache.Location(
+                                            object, index, index.chunkOf(chunk.baseOffset()), Optional.empty()),
                                     timestampMs)));
         }
 

@@ -89,7 +89,10 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
         } else if (!command(saved, new QueuePartitionAdminOperation.Describe())
                 .status()
                 .isStarted()) {
-            command(saved, new QueuePartitionAdminOperation.Reset(saved.unfinished()));
+            command(
+                    saved,
+                    new QueuePartitionAdminOperation.Reset(
+                            saved.unfinished(), QueuePartitionAdminOperation.Reset.Cause.OPERATOR));
         }
     }
 

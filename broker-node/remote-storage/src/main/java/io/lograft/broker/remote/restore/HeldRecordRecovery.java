@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RestorePoint;
@@ -83,7 +84,8 @@ record HeldRecordRecovery(RestoreBucketLister bucket, Optional<RestorePoint> poi
                 manifest.topic(),
                 extent,
                 manifest.tombstonesNeededFrom(),
-                entries);
+                entries,
+                HeldObjects.NONE);
     }
 
     /** Returns a sentence for the operator if {@link #applyToAll} has brought records back. */

@@ -154,7 +154,8 @@ final class OffsetRestorePlan {
                 .flatMap(this::partitionsOf)
                 .filter(isReadWhole)
                 .forEach(id -> all.putIfAbsent(
-                        id, new BackedUpGroupOffset(name, id, extents.get(id).startOffset(), "")));
+                        id,
+                        BackedUpGroupOffset.atOffset(name, id, extents.get(id).startOffset(), "")));
         return List.copyOf(all.values());
     }
 

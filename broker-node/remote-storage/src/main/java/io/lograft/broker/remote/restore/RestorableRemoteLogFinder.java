@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
 import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
@@ -49,9 +50,6 @@ record RestorableRemoteLogFinder(
      * @param leavesRecords true if some of the partition's objects cannot be used, because an adjacent object is lost
      */
     record Found(PartitionId id, Optional<RestorableRemoteLog> log, List<String> notes, boolean leavesRecords) {
-        Found(PartitionId id, Optional<RestorableRemoteLog> log) {
-            this(id, log, List.of(), false);
-        }
 
         Found with(String note) {
             return new Found(id, log, List.of(note), leavesRecords);
@@ -105,7 +103,7 @@ record RestorableRemoteLogFinder(
      */
     private Found withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
-        Found found = new Found(log.id(), Optional.of(log));
+        Found found = new Found(log.id(), Optional.of(log), List.of(), false);
         List<RemoteObject> opened = RemoteObjectChainSelector.withoutUnfinished(open(log.laterObjects(objects)), 0);
         Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
                 .filter(object -> object.nextOffset() > extent.endOffset());
@@ -114,7 +112,7 @@ record RestorableRemoteLogFinder(
         }
         Optional<RestorableRemoteLog> longer = extended(log.manifest(bucket), last.get(), opened, log);
         return longer.isPresent()
-                ? new Found(log.id(), longer)
+                ? new Found(log.id(), longer, List.of(), false)
                 : found.leaving(log.name() + " ends at offset " + extent.endOffset()
                         + ", because the object that follows is lost; the later objects are not used");
     }
@@ -154,7 +152,7 @@ record RestorableRemoteLogFinder(
     /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */
     private Found withLaterBackup(RestorableRemoteLog log, List<Listed> objects) {
         long end = log.pointer().extent().endOffset();
-        Found found = new Found(log.id(), Optional.of(log));
+        Found found = new Found(log.id(), Optional.of(log), List.of(), false);
         List<RemoteObject> entries = log.manifest(bucket).entries();
         Set<String> named = awaitUnlessLost(bucket.downloads().objects(entries)).orElse(entries).stream()
                 .map(RemoteObject::key)
@@ -174,7 +172,7 @@ record RestorableRemoteLogFinder(
         Optional<DeletedTopicRecord> topic = saved.topic(id.topic())
                 .map(RestoreMetadataCommandHandler::asDeletedTopic)
                 .or(() -> Optional.ofNullable(saved.remote().deletedTopics().get(id.topic())));
-        Found nothing = new Found(id, Optional.empty());
+        Found nothing = new Found(id, Optional.empty(), List.of(), false);
         boolean isGivenUp = (!known.hasManifest() && known.generation() > 0)
                 || topic.filter(DeletedTopicRecord::isPurging).isPresent();
         if (isGivenUp || (own.isEmpty() && !known.extent().hasRecords())) {
@@ -196,7 +194,7 @@ record RestorableRemoteLogFinder(
         }
         long first = usable.objects().getFirst().baseOffset();
         RestorableRemoteLog log = rebuilt(empty, usable.objects(), List.of(), true);
-        Found found = new Found(id, Optional.of(log));
+        Found found = new Found(id, Optional.of(log), List.of(), false);
         RemoteExtent extent = log.pointer().extent();
         String note = problem + ", so one is rebuilt from its objects, with the offsets " + extent.startOffset()
                 + " to " + (extent.endOffset() - 1);
@@ -270,7 +268,8 @@ record RestorableRemoteLogFinder(
                 new RemoteManifest.Topic(shape.topic().name(), partitionCount, shape.replicationFactor(), settings),
                 new RemoteExtent(isBackup, start, start, 0, -1, 0, List.of()),
                 0,
-                List.of());
+                List.of(),
+                HeldObjects.NONE);
     }
 
     /** The objects count as uploaded now, which keeps them at least long enough. */

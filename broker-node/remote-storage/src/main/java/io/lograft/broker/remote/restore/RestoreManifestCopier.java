@@ -5,6 +5,7 @@ import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnless
 
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.concurrent.TaskQueue;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -61,7 +62,8 @@ final class RestoreManifestCopier {
                 manifest.topic(),
                 manifest.extent(),
                 manifest.tombstonesNeededFrom(),
-                entries);
+                entries,
+                HeldObjects.NONE);
         return copy.pointer(put(keys, RemoteObjectKeys.MANIFEST, copy.generation(), RemoteManifestCodec.encode(copy)));
     }
 

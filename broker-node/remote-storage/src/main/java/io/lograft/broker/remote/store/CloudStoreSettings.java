@@ -33,24 +33,16 @@ public record CloudStoreSettings(
     public static final String BY_CATALOG = "catalog";
 
     public static final CloudStoreSettings NONE =
-            new CloudStoreSettings(Optional.empty(), Optional.empty(), Optional.empty());
+            CloudStoreSettings.pathStyle(Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final Pattern SECRET_ROUTE =
             Pattern.compile("https://.*|http://(localhost|127(\\.\\d{1,3}){3}|\\[::1])([:/].*)?");
 
     /** Uses path-style addressing and no proxy. */
-    public CloudStoreSettings(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
-        this(endpoint, region, credentials, false, Optional.empty());
-    }
-
-    /** Creates an access whose error messages name a broker's settings. */
-    public CloudStoreSettings(
-            Optional<String> endpoint,
-            Optional<String> region,
-            Optional<String> credentials,
-            boolean isVirtualHosted,
-            Optional<String> proxy) {
-        this(endpoint, region, credentials, isVirtualHosted, proxy, CloudStoreSettingNames.BROKER);
+    public static CloudStoreSettings pathStyle(
+            Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
+        return new CloudStoreSettings(
+                endpoint, region, credentials, false, Optional.empty(), CloudStoreSettingNames.BROKER);
     }
 
     /** Returns true if the URL is one that these settings apply to. */

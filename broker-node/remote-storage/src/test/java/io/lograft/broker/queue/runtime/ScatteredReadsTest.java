@@ -285,8 +285,8 @@ final class ScatteredReadsTest {
         String former = broker.objects().getFirst().key();
         log.close();
 
-        broker.cleanUpBy(
-                new CleanupConfig(true, false, new RetentionConfig(10 * DAY_MS, -1), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(CleanupConfig.withoutHolds(
+                true, false, new RetentionConfig(10 * DAY_MS, -1), CompactionConfig.DEFAULTS));
         broker.clockAheadMs = 5 * DAY_MS;
         broker.assertSwept();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.lograft.broker.remote.cloud.CloudCallLimits;
 import io.lograft.broker.remote.cloud.CloudObjectStore.NamePage;
 import io.lograft.broker.remote.cloud.StubServer;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
@@ -60,7 +61,12 @@ final class AzureBlobStoreTest {
 
     private AzureBlobStore open(AzureBlobStore.Use use) {
         CloudStoreSettings access = new CloudStoreSettings(
-                Optional.of(stub.address()), Optional.empty(), Optional.of(source), false, proxy);
+                Optional.of(stub.address()),
+                Optional.empty(),
+                Optional.of(source),
+                false,
+                proxy,
+                CloudStoreSettingNames.BROKER);
         AzureBlobStore store = new AzureBlobStore(
                 new AzureContainerCaller(
                         AzureContainerAddress.at("azure://acme/history//logs/", access), environment, callMax, clock),

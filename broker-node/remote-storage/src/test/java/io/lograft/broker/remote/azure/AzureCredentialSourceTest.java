@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.lograft.broker.remote.cloud.StubServer;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +79,13 @@ final class AzureCredentialSourceTest {
 
     private AzureCredentialSource source(String name, Optional<String> proxyUrl) {
         opened.add(AzureCredentialSource.of(
-                new CloudStoreSettings(Optional.empty(), Optional.empty(), Optional.of(name), false, proxyUrl),
+                new CloudStoreSettings(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(name),
+                        false,
+                        proxyUrl,
+                        CloudStoreSettingNames.BROKER),
                 "acme",
                 environment,
                 () -> now));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.OldTieredHistory;
 import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -183,9 +184,10 @@ final class BucketVerifierTest {
         RemoteObject dropped = withGap.remove(1);
         Map<String, RemoteManifest> wrong = Map.of(
                 "it lists no object for the offsets " + dropped.baseOffset() + " to " + (dropped.nextOffset() - 1),
-                new RemoteManifest(good.id(), good.generation(), good.topic(), good.extent(), 0, withGap),
+                new RemoteManifest(
+                        good.id(), good.generation(), good.topic(), good.extent(), 0, withGap, HeldObjects.NONE),
                 "it describes generation 1 ",
-                new RemoteManifest(good.id(), 1, good.topic(), good.extent(), 0, good.entries()));
+                new RemoteManifest(good.id(), 1, good.topic(), good.extent(), 0, good.entries(), HeldObjects.NONE));
 
         for (Map.Entry<String, RemoteManifest> fault : wrong.entrySet()) {
             broker.store.objects.put(broker.pointer().manifestKey(), RemoteManifestCodec.encode(fault.getValue()));

@@ -9,6 +9,7 @@ import io.lograft.model.TopicId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -33,7 +34,7 @@ final class RemoteChunkCacheTest {
                     .mapToObj(base -> new RemoteObjectIndex.Chunk(base, base + 1, 0, CHUNK_BYTES, 0, 0))
                     .toList();
             return CompletableFuture.completedFuture(
-                    new RemoteChunkCache.Location(null, new RemoteObjectIndex(chunks, List.of()), 0));
+                    new RemoteChunkCache.Location(null, new RemoteObjectIndex(chunks, List.of()), 0, Optional.empty()));
         }
 
         @Override
@@ -124,8 +125,8 @@ final class RemoteChunkCacheTest {
         @Override
         public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
             RemoteObjectIndex.Chunk range = new RemoteObjectIndex.Chunk(offset, offset + count, 0, count, 0, 0);
-            return manifest.thenApply(
-                    known -> new RemoteChunkCache.Location(null, new RemoteObjectIndex(List.of(range), List.of()), 0));
+            return manifest.thenApply(known -> new RemoteChunkCache.Location(
+                    null, new RemoteObjectIndex(List.of(range), List.of()), 0, Optional.empty()));
         }
 
         @Override
@@ -165,7 +166,8 @@ final class RemoteChunkCacheTest {
         cache.request(spot(0, offset), new RemoteChunkCache.Origin() {
             @Override
             public CompletableFuture<RemoteChunkCache.Location> locate(long wanted) {
-                return CompletableFuture.completedFuture(new RemoteChunkCache.Location(null, index, 0));
+                return CompletableFuture.completedFuture(
+                        new RemoteChunkCache.Location(null, index, 0, Optional.empty()));
             }
 
             @Override

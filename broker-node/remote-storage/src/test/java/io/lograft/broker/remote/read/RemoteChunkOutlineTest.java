@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,8 @@ final class RemoteChunkOutlineTest {
         RemoteObjectIndex index = new RemoteObjectIndex(
                 List.of(new RemoteObjectIndex.Chunk(BASE_OFFSET, nextOffset, 0, chunk.length, 0, 0)), List.of());
         RemoteObject object = new RemoteObject("a.log", BASE_OFFSET, nextOffset, chunk.length, 0, 0, 0, 0);
-        outline = new RemoteChunkOutline(new RemoteChunkCache.Location(object, index, 0), ByteBuffer.wrap(chunk));
+        outline = new RemoteChunkOutline(
+                new RemoteChunkCache.Location(object, index, 0, Optional.empty()), ByteBuffer.wrap(chunk));
     }
 
     private void append(BatchOptions options, int count, int valueBytesMax) {

@@ -90,13 +90,15 @@ final class LostClusterTest {
                                 0,
                                 0,
                                 List.of(
-                                        new BackedUpGroupOffset("billing", ORDERS, 70, ""),
-                                        new BackedUpGroupOffset("ahead", ORDERS, 900, ""))),
+                                        BackedUpGroupOffset.atOffset("billing", ORDERS, 70, ""),
+                                        BackedUpGroupOffset.atOffset("ahead", ORDERS, 900, "")),
+                                Set.of()),
                         new GroupOffsetsForBackup(
                                 BackupObjectKeys.QUEUES,
                                 0,
                                 0,
-                                List.of(new BackedUpGroupOffset("jobs", ORDERS, 80, "")))));
+                                List.of(BackedUpGroupOffset.atOffset("jobs", ORDERS, 80, "")),
+                                Set.of())));
         backUpSchemas(original);
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(

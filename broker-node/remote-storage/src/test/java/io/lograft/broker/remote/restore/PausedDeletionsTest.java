@@ -43,7 +43,8 @@ final class PausedDeletionsTest {
     void retentionWaits(boolean isTiered, long ms, long bytes) {
         broker.alter("remote.storage.enable=" + isTiered);
         broker.pauseDeletions();
-        broker.cleanUpBy(new CleanupConfig(true, false, new RetentionConfig(ms, bytes), CompactionConfig.DEFAULTS));
+        broker.cleanUpBy(
+                CleanupConfig.withoutHolds(true, false, new RetentionConfig(ms, bytes), CompactionConfig.DEFAULTS));
         upload(broker, 50);
         broker.pass(LONG_MS);
 

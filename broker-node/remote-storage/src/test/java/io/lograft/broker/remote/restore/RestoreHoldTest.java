@@ -16,6 +16,7 @@ import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.HeldObjects;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -83,7 +85,7 @@ final class RestoreHoldTest {
                     false));
             BackupContext context = RestoreRig.backupContext(broker);
             Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> shards = () -> completedFuture(
-                    List.of(new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, 0, List.copyOf(groups))));
+                    List.of(new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, 0, List.copyOf(groups), Set.of())));
             RestorePointQueryHandler parts = new RestorePointQueryHandler(
                     broker::image,
                     RestoreRig.coordinators(shards),
@@ -110,7 +112,7 @@ final class RestoreHoldTest {
 
     private void takePointAt(long offset) {
         cluster.groups.clear();
-        cluster.groups.add(new BackedUpGroupOffset("stage", ORDERS, offset, ""));
+        cluster.groups.add(BackedUpGroupOffset.atOffset("stage", ORDERS, offset, ""));
         if (cluster.points == null) {
             cluster.startBackups();
         }
@@ -196,7 +198,8 @@ final class RestoreHoldTest {
     }
 
     private static CleanupConfig expiring(boolean compacts, long ms, long bytes) {
-        return new CleanupConfig(true, compacts, new RetentionConfig(ms, bytes), TieredBroker.COMPACTED.compaction());
+        return CleanupConfig.withoutHolds(
+                true, compacts, new RetentionConfig(ms, bytes), TieredBroker.COMPACTED.compaction());
     }
 
     @Test
@@ -402,7 +405,8 @@ final class RestoreHoldTest {
         long first = numberOf(
                 RestoreRig.keys(broker(), prefix, RemoteObjectKeys.OBJECT).getFirst());
         var topic = new RemoteManifest.Topic("orders", 1, 1, new TreeMap<>());
-        var newer = new RemoteManifest(ORDERS, 10_000, topic, RemoteExtent.emptyAt(first), 0, List.of());
+        var newer =
+                new RemoteManifest(ORDERS, 10_000, topic, RemoteExtent.emptyAt(first), 0, List.of(), HeldObjects.NONE);
         String key = new RemoteObjectKeys(prefix, 0).key(RemoteObjectKeys.MANIFEST, newer.generation(), 1);
         broker().store.objects.put(key, RemoteManifestCodec.encode(newer));
         return first;

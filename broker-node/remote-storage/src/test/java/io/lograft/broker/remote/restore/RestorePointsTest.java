@@ -107,11 +107,11 @@ final class RestorePointsTest {
 
     private CompletableFuture<List<GroupOffsetsForBackup>> shards() {
         List<BackedUpGroupOffset> groups = committed.entrySet().stream()
-                .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), metadata))
+                .map(group -> BackedUpGroupOffset.atOffset(group.getKey(), ORDERS, group.getValue(), metadata))
                 .toList();
         return completedFuture(List.of(
                 new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, coordinatorEpoch, groups, pending),
-                new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, 0, 0, queue.get())));
+                new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, 0, 0, queue.get(), Set.of())));
     }
 
     private void work(int count) {
@@ -212,7 +212,7 @@ final class RestorePointsTest {
         Growth.assertNone(
                 10,
                 step -> {
-                    var offset = new BackedUpGroupOffset("group-" + (1_000 + step), ORDERS, step, "");
+                    var offset = BackedUpGroupOffset.atOffset("group-" + (1_000 + step), ORDERS, step, "");
                     draft.onResponse(new RestorePointBuilder.PartitionResponse(
                             shard, List.of(offset), Set.of(), 0, 0, 0, Optional.of("group-" + (1_001 + step))));
                     assertThat(draft.takeGroupOffsets()).containsExactly(offset);
@@ -372,13 +372,14 @@ final class RestorePointsTest {
             draft.queries()
                     .get(RestoreRig.SELF)
                     .forEach(asked -> draft.onResponse(new RestorePointBuilder.PartitionResponse(
-                            asked.partition(), List.of(), Set.of(), 0, 2, 9)));
+                            asked.partition(), List.of(), Set.of(), 0, 2, 9, Optional.empty())));
         }
         assertThat(draft.blockedReason())
                 .contains(new RestorePointBlockedReason(
                         RestorePointBlockedReason.Cause.TRANSACTION, "a transaction is open in orders-0"));
 
-        draft.onResponse(new RestorePointBuilder.PartitionResponse(ORDERS, List.of(), Set.of(), 0, 2, 2));
+        draft.onResponse(
+                new RestorePointBuilder.PartitionResponse(ORDERS, List.of(), Set.of(), 0, 2, 2, Optional.empty()));
 
         assertThat(draft.advance(broker.image())).isEqualTo(RestorePointBuilder.Step.COMPLETE);
     }

@@ -146,7 +146,7 @@ final class StageRestoreTest {
     void theCopyOfARedrivePositionIsNotAheadOfTheQueue() {
         work(2);
         BackedUpGroupOffset copy =
-                new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedrivePositions.GroupOffset.COPY_TEXT);
+                BackedUpGroupOffset.atOffset("stage.redrive", ORDERS, 2, RedrivePositions.GroupOffset.COPY_TEXT);
 
         stored("queue-with-redrive-copy");
         assertThat(plan(2).groups().get("stage.redrive")).containsExactly(copy.upTo(0));
@@ -169,19 +169,21 @@ final class StageRestoreTest {
         stored("queue");
         assertThat(plan(2).queues().get("stage"))
                 .containsExactly(
-                        new BackedUpGroupOffset("stage", INPUT, 2, ""), new BackedUpGroupOffset("stage", ADDED, 0, ""));
+                        BackedUpGroupOffset.atOffset("stage", INPUT, 2, ""),
+                        BackedUpGroupOffset.atOffset("stage", ADDED, 0, ""));
     }
 
     @Test
     void eachPartitionOfAQueueGoesBackByItsOwnBackupAndRedrivesBeginAgain() {
         work(2);
-        BackedUpGroupOffset added = new BackedUpGroupOffset("stage", ADDED, 1, "");
+        BackedUpGroupOffset added = BackedUpGroupOffset.atOffset("stage", ADDED, 1, "");
         work(2);
 
         stored("queue-in-three-shards");
         OffsetRestorePlan plan = plan(2);
 
-        assertThat(plan.queues().get("stage")).containsExactly(new BackedUpGroupOffset("stage", INPUT, 2, ""), added);
+        assertThat(plan.queues().get("stage"))
+                .containsExactly(BackedUpGroupOffset.atOffset("stage", INPUT, 2, ""), added);
         assertThat(plan.notes()).anyMatch(note -> note.contains("begins at its first dead letter"));
     }
 

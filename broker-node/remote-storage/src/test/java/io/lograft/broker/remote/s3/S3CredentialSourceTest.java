@@ -56,7 +56,7 @@ final class S3CredentialSourceTest {
 
     private void open(String source) {
         CloudStoreSettings access =
-                new CloudStoreSettings(Optional.of(s3.address()), Optional.empty(), Optional.of(source));
+                CloudStoreSettings.pathStyle(Optional.of(s3.address()), Optional.empty(), Optional.of(source));
         store = new S3Store(
                 BucketAddress.at("s3://history", access),
                 environment,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lograft.broker.remote.cloud.CloudCallLimits;
 import io.lograft.broker.remote.cloud.StubServer;
+import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
@@ -60,7 +61,7 @@ final class S3StoreTest {
 
     private ObjectStore open(Optional<String> endpoint, SdkHttpClient http, Duration callMax) {
         CloudStoreSettings access =
-                new CloudStoreSettings(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
+                CloudStoreSettings.pathStyle(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
         opened.add(new S3Store(BucketAddress.at("s3://history//logs/", access), KEYS, http, callMax));
         return opened.getLast();
     }
@@ -345,7 +346,8 @@ final class S3StoreTest {
                 Optional.empty(),
                 Optional.of("environment"),
                 isVirtualHosted,
-                Optional.empty());
+                Optional.empty(),
+                CloudStoreSettingNames.BROKER);
         opened.add(new S3Store(BucketAddress.at("s3://history", access), KEYS, http, CloudCallLimits.CALL_MAX));
 
         assertThatThrownBy(() -> opened.getLast().get("a")).hasMessageContaining("the host is unknown");

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which URLs and endpoints of Azure are accepted, and where they lead. */
 final class CloudStoreSettingsTest {
     private static Optional<String> faultWith(String url, String endpoint, String credentials) {
-        return new CloudStoreSettings(Optional.ofNullable(endpoint), Optional.empty(), Optional.ofNullable(credentials))
+        return CloudStoreSettings.pathStyle(
+                        Optional.ofNullable(endpoint), Optional.empty(), Optional.ofNullable(credentials))
                 .faultWith(url);
     }
 

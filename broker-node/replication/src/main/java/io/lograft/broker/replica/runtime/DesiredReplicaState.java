@@ -29,28 +29,6 @@ public record DesiredReplicaState(
         RemoteLogConfigAndRange remote,
         OffsetGaps gaps) {
 
-    /** Creates a specification without remote storage. */
-    public DesiredReplicaState(
-            PartitionId id,
-            TopicPartition name,
-            LogConfig log,
-            ProduceRules produce,
-            PartitionLeaderAndIsr configuration,
-            Joining joining,
-            boolean isInternal) {
-        this(id, name, log, produce, configuration, joining, isInternal, RemoteLogConfigAndRange.NONE, OffsetGaps.NONE);
-    }
-
-    /** Creates a specification without remote storage or throttled followers. */
-    public DesiredReplicaState(
-            PartitionId id,
-            TopicPartition name,
-            LogConfig log,
-            ProduceRules produce,
-            PartitionLeaderAndIsr configuration) {
-        this(id, name, log, produce, configuration, Joining.NONE, false);
-    }
-
     /**
      * Replicas that a reassignment adds and that are not in sync yet.
      *

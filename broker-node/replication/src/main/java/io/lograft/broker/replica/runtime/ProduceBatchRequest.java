@@ -42,58 +42,6 @@ public record ProduceBatchRequest(
     private static final long MARKER_TIMEOUT_MS = 5_000;
     private static final FlushableMessageStream NO_STREAM = () -> {};
 
-    /** A batch that belongs to no transaction. */
-    public ProduceBatchRequest(
-            ByteBuffer batch,
-            BatchHeader header,
-            RequiredAcks acks,
-            long arrivedNs,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            SentSequences sequences,
-            long atOffset,
-            Reply reply,
-            FlushableMessageStream stream) {
-        this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
-    }
-
-    /** Creates a request for a non-transactional batch that is appended at the log end. */
-    public ProduceBatchRequest(
-            ByteBuffer batch,
-            BatchHeader header,
-            RequiredAcks acks,
-            long arrivedNs,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            SentSequences sequences,
-            Reply reply,
-            FlushableMessageStream stream) {
-        this(
-                batch,
-                header,
-                acks,
-                arrivedNs,
-                timeoutMs,
-                clientLeaderEpoch,
-                sequences,
-                ReplicaEvent.Produced.AT_LOG_END,
-                reply,
-                stream);
-    }
-
-    /** Creates a request for a batch that was sent without additional sequence information. */
-    public ProduceBatchRequest(
-            ByteBuffer batch,
-            BatchHeader header,
-            RequiredAcks acks,
-            long arrivedNs,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            Reply reply,
-            FlushableMessageStream stream) {
-        this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, SentSequences.NONE, reply, stream);
-    }
-
     /** Creates a request to append a transaction marker. {@code write} identifies its origin. */
     static ProduceBatchRequest ofMarker(
             TransactionalBatchInfo write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {

@@ -28,26 +28,6 @@ public record ReplicaDependencies(
         BrokerMetrics metrics,
         TransactionCoordinatorPort coordinators) {
 
-    /** Creates the dependencies for replicas without transactions. */
-    public ReplicaDependencies(
-            ReplicationServer followers,
-            FollowerToLeaderStreams leaders,
-            ReplicaControllerPort proposals,
-            Executor flushThreads,
-            StorageFailures failures,
-            DiskSpaceBudget diskBudget,
-            BrokerMetrics metrics) {
-        this(
-                followers,
-                leaders,
-                proposals,
-                DiskThreads.sharing(flushThreads),
-                failures,
-                diskBudget,
-                metrics,
-                new TransactionCoordinatorPort());
-    }
-
     /** Where flush rounds run. */
     Executor flushThreads() {
         return threads.flushes();

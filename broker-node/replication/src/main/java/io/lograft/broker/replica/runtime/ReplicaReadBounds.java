@@ -20,7 +20,7 @@ public record ReplicaReadBounds(
         long logStartOffset,
         long lastStableOffset,
         List<ConsumerReadableReplica> readReplicas) {
-    static final ReplicaReadBounds NOTHING = new ReplicaReadBounds(false, -1, 0, 0);
+    static final ReplicaReadBounds NOTHING = ReplicaReadBounds.leaderOnly(false, -1, 0, 0);
 
     /** Who may read the replica. */
     public enum Role {
@@ -32,8 +32,15 @@ public record ReplicaReadBounds(
     }
 
     /** The view of a log without transactions, which is read only at its leader. */
-    public ReplicaReadBounds(boolean isLeader, int leaderEpoch, long highWatermark, long logStartOffset) {
-        this(isLeader ? Role.LEADER : Role.NONE, leaderEpoch, highWatermark, logStartOffset, highWatermark, List.of());
+    public static ReplicaReadBounds leaderOnly(
+            boolean isLeader, int leaderEpoch, long highWatermark, long logStartOffset) {
+        return new ReplicaReadBounds(
+                isLeader ? Role.LEADER : Role.NONE,
+                leaderEpoch,
+                highWatermark,
+                logStartOffset,
+                highWatermark,
+                List.of());
     }
 
     public boolean isLeader() {

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRuntime.class);
-    private static final Flow MARKERS = new Flow(Problem.WRITES_FAILING, "the markers of transactions");
+    private static final Flow MARKERS = Flow.withoutOffset(Problem.WRITES_FAILING, "the markers of transactions");
 
     private final Optional<InternalTopic> internalTopic;
     private final ReplicaContext context;

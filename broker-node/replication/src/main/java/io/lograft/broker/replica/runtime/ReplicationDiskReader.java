@@ -135,6 +135,6 @@ final class ReplicationDiskReader {
     /** Reports that nothing was sent, which suspends pushes to this follower until its stream is ready. */
     void notSent(ReplicaEffect.AppendTo append) {
         partition.on(new ReplicaEvent.Sent(
-                append.follower(), append.streamId(), append.number(), append.fromOffset(), 0, false));
+                append.follower(), append.streamId(), append.number(), append.fromOffset(), 0, false, false));
     }
 }

@@ -76,7 +76,7 @@ public final class LeaderOffsetLookup {
 
     /** The start of a log needs neither the controller nor remote storage, so finding it says nothing about the rest. */
     private static Flow flowOf(OffsetLookupQuery.Position position) {
-        return new Flow(
+        return Flow.withoutOffset(
                 Problem.READS_FAILING, "offset lookups (" + position.getClass().getSimpleName() + ")");
     }
 

@@ -12,11 +12,6 @@ import java.util.Optional;
  */
 public record OffsetLookupQuery(PartitionId partition, int clientLeaderEpoch, Position position, Isolation isolation) {
 
-    /** Creates a query over all records below the high watermark. */
-    public OffsetLookupQuery(PartitionId partition, int clientLeaderEpoch, Position position) {
-        this(partition, clientLeaderEpoch, position, Isolation.UNCOMMITTED);
-    }
-
     /** Which offset is asked for. */
     public sealed interface Position {
         /** The log start offset. */

@@ -13,16 +13,6 @@ import io.lograft.model.OffsetGaps;
 public record FetchStartPosition(
         long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation, String rack) {
 
-    /** Reads from the leader. */
-    public FetchStartPosition(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style, Isolation isolation) {
-        this(offset, clientLeaderEpoch, lastReadEpoch, style, isolation, "");
-    }
-
-    /** Reads up to the high watermark. */
-    public FetchStartPosition(long offset, int clientLeaderEpoch, int lastReadEpoch, Style style) {
-        this(offset, clientLeaderEpoch, lastReadEpoch, style, Isolation.UNCOMMITTED);
-    }
-
     /**
      * Moves a reader to the log start if retention has deleted only a gap before it, so that it has missed no record. A
      * reader that names the epoch of a lost record stays, and learns that its offset is gone.

@@ -4,6 +4,7 @@ import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 
 /**
@@ -38,7 +39,10 @@ final class LastFetchedEpochCheck {
 
     static OffsetLookupQuery query(PartitionId partition, FetchStartPosition start) {
         return new OffsetLookupQuery(
-                partition, start.clientLeaderEpoch(), new OffsetLookupQuery.Position.EndOfEpoch(start.lastReadEpoch()));
+                partition,
+                start.clientLeaderEpoch(),
+                new OffsetLookupQuery.Position.EndOfEpoch(start.lastReadEpoch()),
+                Isolation.UNCOMMITTED);
     }
 
     /** Returns true if the client has read records that the log does not have. */

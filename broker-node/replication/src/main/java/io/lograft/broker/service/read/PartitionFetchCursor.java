@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  * <p>Owned by: the loop that it was opened for.
  */
 public final class PartitionFetchCursor implements AutoCloseable {
-    private static final ReplicaReadBounds UNSEEN = new ReplicaReadBounds(false, -1, -1, -1);
+    private static final ReplicaReadBounds UNSEEN = ReplicaReadBounds.leaderOnly(false, -1, -1, -1);
 
     /** Null if this broker has no replica, and then the cursor is refused from the start. */
     private final ReplicaRuntime partition;

@@ -2,6 +2,7 @@ package io.lograft.broker.service.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ final class FetchStartPositionTest {
     }
 
     private static FetchStartPosition at(long offset, int lastReadEpoch) {
-        return new FetchStartPosition(offset, 4, lastReadEpoch, FetchStartPosition.Style.STREAM);
+        return new FetchStartPosition(
+                offset, 4, lastReadEpoch, FetchStartPosition.Style.STREAM, Isolation.UNCOMMITTED, "");
     }
 }

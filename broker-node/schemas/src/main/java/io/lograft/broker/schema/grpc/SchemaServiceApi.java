@@ -62,7 +62,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     @Override
     public void registerSchema(RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> client) {
         SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
-                SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()));
+                SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()), 0, 0);
         serve(
                 client,
                 caller -> RegisterSchemaResponse.newBuilder()

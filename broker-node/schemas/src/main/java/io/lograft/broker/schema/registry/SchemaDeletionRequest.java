@@ -17,10 +17,6 @@ import java.util.stream.Collectors;
 public record SchemaDeletionRequest(SubjectName subject, int version, boolean isPermanent, boolean isForced) {
     public static final int WHOLE_SUBJECT = 0;
 
-    public SchemaDeletionRequest(SubjectName subject, int version, boolean isPermanent) {
-        this(subject, version, isPermanent, false);
-    }
-
     /** Decides the deletion. The response lists the deleted version numbers. */
     public SchemaRegistryWriteResult<List<Integer>> decide(SchemaRegistryImage image) {
         List<Version> doomed = version == WHOLE_SUBJECT ? ofSubject(image) : List.of(single(image));

@@ -29,10 +29,6 @@ public record SchemaRegistrationRequest(SubjectName subject, SchemaDefinition re
     /** The deletion of a subject must fit into one batch. */
     static final int VERSIONS_MAX = 10_000;
 
-    public SchemaRegistrationRequest(SubjectName subject, SchemaDefinition requested) {
-        this(subject, requested, 0, 0);
-    }
-
     /** Decides the registration. The response is the version that has the schema. */
     public SchemaRegistryWriteResult<SchemaVersion> decide(SchemaRegistryImage image, CachingSchemaParser parsed) {
         subject.checkSubject();

@@ -211,7 +211,11 @@ public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExe
         return freshOrCached(
                 () -> {
                     SchemaRegistryImage image = store.current();
-                    return lookUp(caller, image, new SchemaRegistrationRequest(requested, definition), versionFilter)
+                    return lookUp(
+                                    caller,
+                                    image,
+                                    new SchemaRegistrationRequest(requested, definition, 0, 0),
+                                    versionFilter)
                             .orElseThrow(() -> {
                                 SubjectName subject = SubjectSettings.resolveAlias(image, requested);
                                 var unused = SchemaSearch.versions(image, subject, versionFilter);
@@ -220,7 +224,10 @@ public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExe
                             });
                 },
                 () -> lookUp(
-                        caller, store.image(), new SchemaRegistrationRequest(requested, definition), versionFilter));
+                        caller,
+                        store.image(),
+                        new SchemaRegistrationRequest(requested, definition, 0, 0),
+                        versionFilter));
     }
 
     private Optional<SchemaVersion> lookUp(

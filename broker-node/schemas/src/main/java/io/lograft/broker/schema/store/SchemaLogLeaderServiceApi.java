@@ -16,6 +16,7 @@ import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.AppendSchemaLogResponse;
@@ -166,7 +167,8 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
     }
 
     private long confirmedEnd(ReplicaRuntime partition) {
-        OffsetLookupQuery latest = new OffsetLookupQuery(partition.id(), -1, new OffsetLookupQuery.Position.Latest());
+        OffsetLookupQuery latest = new OffsetLookupQuery(
+                partition.id(), -1, new OffsetLookupQuery.Position.Latest(), Isolation.UNCOMMITTED);
         return switch (offsets.find(latest).join()) {
             case OffsetLookupResult.Found found -> found.offset();
             case OffsetLookupResult.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());

@@ -45,8 +45,8 @@ public final class SchemaRegistryStore {
     /** Outlasts the election of a leader, and ends before the 30 s that Confluent's clients wait. */
     private static final long TIMEOUT_MS = 10_000;
 
-    private static final Flow READS = new Flow(Problem.REQUESTS_FAILING, "reads of the schema registry");
-    private static final Flow CHANGES = new Flow(Problem.REQUESTS_FAILING, "changes of the schema registry");
+    private static final Flow READS = Flow.withoutOffset(Problem.REQUESTS_FAILING, "reads of the schema registry");
+    private static final Flow CHANGES = Flow.withoutOffset(Problem.REQUESTS_FAILING, "changes of the schema registry");
 
     private record Copy(SchemaRegistryImage image, SchemaLogPlace position, LostSchemaRecovery lost) {
         boolean hasLoss() {

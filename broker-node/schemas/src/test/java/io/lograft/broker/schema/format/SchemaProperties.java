@@ -96,7 +96,7 @@ public abstract class SchemaProperties<S> {
     }
 
     private SchemaRegistryWriteResult<SchemaVersion> register(SchemaRegistryImage image, String text) {
-        return new SchemaRegistrationRequest(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text))
+        return new SchemaRegistrationRequest(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text), 0, 0)
                 .decide(image, new CachingSchemaParser());
     }
 

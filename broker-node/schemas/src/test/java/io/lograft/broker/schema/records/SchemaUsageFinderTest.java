@@ -90,7 +90,7 @@ final class SchemaUsageFinderTest {
         records.ids.put("big", List.of(2, 1, 2));
         records.recordsPerRead = 1;
         SchemaRegistryWriteService changes = api.changes;
-        SchemaDeletionRequest deletion = new SchemaDeletionRequest(SubjectName.parse("orders-value"), 1, true);
+        SchemaDeletionRequest deletion = new SchemaDeletionRequest(SubjectName.parse("orders-value"), 1, true, false);
         for (long unread : List.of(2L, 0L)) {
             assertThatThrownBy(() -> changes.delete(api.access.caller("admin", ""), deletion))
                     .isInstanceOfSatisfying(

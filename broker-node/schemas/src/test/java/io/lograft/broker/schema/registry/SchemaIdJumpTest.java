@@ -17,7 +17,7 @@ final class SchemaIdJumpTest {
 
     private static int nextId(SchemaRegistryImage image, String subject) {
         SchemaDefinition definition = new SchemaDefinition("AVRO", "\"long\"", List.of(), "", "");
-        return new SchemaRegistrationRequest(SubjectName.parse(subject), definition)
+        return new SchemaRegistrationRequest(SubjectName.parse(subject), definition, 0, 0)
                 .decide(image, new CachingSchemaParser())
                 .response()
                 .id();

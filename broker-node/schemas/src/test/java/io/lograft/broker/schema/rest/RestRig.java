@@ -81,7 +81,8 @@ public final class RestRig {
                         throw RequestFailedException.unauthenticated("sign in");
                     }
                     return user.equals(Names.ANONYMOUS)
-                            ? new Caller(access.authorizer, CallerIdentity.anonymous("10.0.0.1"), "", "Test", false)
+                            ? Caller.uncounted(
+                                    access.authorizer, CallerIdentity.anonymous("10.0.0.1"), "", "Test", false)
                             : access.caller(user, "");
                 });
         front = new HttpRouter(api, access.authorizer.requests(), BrokerResourcePools.ofHeap(256 << 20));
@@ -130,7 +131,7 @@ public final class RestRig {
                 line.substring(line.indexOf(' ') + 1),
                 headers,
                 ByteString.copyFromUtf8(body.replace('\'', '"')),
-                new WebRequest.Link(here, here, Optional.empty())));
+                new WebRequest.Link(here, here, Optional.empty(), () -> false)));
         response.onEnd().run();
         return new Reply(response.status(), response.body());
     }

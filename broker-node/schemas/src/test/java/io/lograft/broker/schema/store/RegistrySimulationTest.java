@@ -112,8 +112,8 @@ class RegistrySimulationTest {
         } else if (kind < 7) {
             register(store, passing);
         } else if (kind < 9) {
-            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, false)::decide);
-            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, true)::decide);
+            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, false, false)::decide);
+            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, true, false)::decide);
             deletionCount++;
         } else if (!kept.isEmpty()) {
             SchemaVersion acknowledged = kept.getLast();
@@ -124,7 +124,7 @@ class RegistrySimulationTest {
     private SchemaVersion register(SchemaRegistryStore store, SubjectName subject) {
         String text = "{\"type\":\"string\",\"number\":" + random.nextInt(200) + "}";
         SchemaRegistrationRequest registration =
-                new SchemaRegistrationRequest(subject, SchemaDefinition.of("AVRO", text));
+                new SchemaRegistrationRequest(subject, SchemaDefinition.of("AVRO", text), 0, 0);
         SchemaVersion version = store.change(image -> registration.decide(image, parsed));
         assertThat(textsById.computeIfAbsent(version.id(), first -> text)).isEqualTo(text);
         return version;

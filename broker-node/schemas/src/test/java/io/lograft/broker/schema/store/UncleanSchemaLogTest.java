@@ -96,16 +96,17 @@ class UncleanSchemaLogTest {
     private static SchemaVersion register(
             SchemaRegistryStore store, String subject, String text, SchemaReference... references) {
         SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
-                SubjectName.parse(subject), SchemaDefinition.of("AVRO", text).withReferences(List.of(references)));
+                SubjectName.parse(subject),
+                SchemaDefinition.of("AVRO", text).withReferences(List.of(references)),
+                0,
+                0);
         return store.change(image -> registration.decide(image, new CachingSchemaParser()));
     }
 
     private static void delete(SchemaRegistryStore store, String subject) {
-        store.change(
-                new SchemaDeletionRequest(SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, false)
-                        ::decide);
-        store.change(
-                new SchemaDeletionRequest(SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, true)
-                        ::decide);
+        store.change(new SchemaDeletionRequest(
+                SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, false, false)::decide);
+        store.change(new SchemaDeletionRequest(
+                SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, true, false)::decide);
     }
 }

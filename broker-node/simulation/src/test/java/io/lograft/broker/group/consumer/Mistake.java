@@ -20,6 +20,7 @@ import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Mistakes made on purpose, around the real group, to see whether the simulation finds them. */
 enum Mistake {
@@ -92,7 +93,8 @@ enum Mistake {
                             heartbeat.timeouts(),
                             heartbeat.subscription(),
                             heartbeat.owned(),
-                            heartbeat.maxWaitMs());
+                            heartbeat.maxWaitMs(),
+                            Set.of());
         }
 
         @Override
@@ -115,7 +117,8 @@ enum Mistake {
                     ? new CommitOffsets(
                             request.groupId(),
                             new MemberRef(member.memberId(), member.instanceId(), Integer.MAX_VALUE),
-                            request.offsets())
+                            request.offsets(),
+                            GroupRequest.CommitRules.NATIVE)
                     : request;
             return group.refusalToCommit(taken, offset);
         }
@@ -213,7 +216,8 @@ enum Mistake {
                     state.memberEpoch(),
                     state.joinedAtMs(),
                     new CurrentAssignment(state.holdings().assigned(), List.of()),
-                    state.isAway());
+                    state.isAway(),
+                    List.of());
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
+import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
@@ -97,7 +98,8 @@ final class SimClient {
                         timeouts,
                         subscription,
                         owned,
-                        maxWaitMs),
+                        maxWaitMs,
+                        Set.of()),
                 taker);
     }
 
@@ -138,7 +140,7 @@ final class SimClient {
     }
 
     private void position(PartitionId partition, Reading reading) {
-        coordinator.request(new FetchOffsets(SimGroup.GROUP), reply -> {
+        coordinator.request(new FetchOffsets(SimGroup.GROUP, MemberRef.OUTSIDER), reply -> {
             if (reads.get(partition) == reading && reply instanceof GroupReply.Offsets offsets) {
                 var committed = offsets.offsets().get(partition);
                 reading.position = committed == null ? 0 : committed.offset();
@@ -185,7 +187,9 @@ final class SimClient {
         partitions.forEach(
                 partition -> offsets.add(new OffsetCommit(partition, reads.get(partition).position, -1, "")));
         coordinator.request(
-                new CommitOffsets(SimGroup.GROUP, new MemberRef(id, instanceId, epoch), offsets), reply -> once.run());
+                new CommitOffsets(
+                        SimGroup.GROUP, new MemberRef(id, instanceId, epoch), offsets, GroupRequest.CommitRules.NATIVE),
+                reply -> once.run());
         world.after(COMMIT_TIMEOUT_MS, once);
     }
 

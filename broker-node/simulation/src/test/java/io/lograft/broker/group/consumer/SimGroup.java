@@ -68,13 +68,13 @@ final class SimGroup {
 
     private GroupMemberSubscription anySubscription() {
         if (isAlike) {
-            return new GroupMemberSubscription("", List.of(), "t[0-9]");
+            return new GroupMemberSubscription("", List.of(), "t[0-9]", "");
         }
         return switch (world.between(0, 3)) {
-            case 0 -> new GroupMemberSubscription("", List.of("t1", "t2"), "");
-            case 1 -> new GroupMemberSubscription("range", List.of("t1", "t3"), "");
-            case 2 -> new GroupMemberSubscription("", List.of("t2"), "t[34]");
-            default -> new GroupMemberSubscription("uniform", List.of(), "t.*");
+            case 0 -> new GroupMemberSubscription("", List.of("t1", "t2"), "", "");
+            case 1 -> new GroupMemberSubscription("range", List.of("t1", "t3"), "", "");
+            case 2 -> new GroupMemberSubscription("", List.of("t2"), "t[34]", "");
+            default -> new GroupMemberSubscription("uniform", List.of(), "t.*", "");
         };
     }
 

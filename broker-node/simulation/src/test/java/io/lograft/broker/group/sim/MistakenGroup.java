@@ -63,7 +63,8 @@ final class MistakenGroup implements Group {
                         join.identity(),
                         new GroupMemberTimeouts(ENDLESS_MS, join.timeouts().rebalanceMs()),
                         join.protocolType(),
-                        join.protocols());
+                        join.protocols(),
+                        "");
             case Sync sync -> new Sync(sync.groupId(), changed(sync.member()), sync.assignments());
             case Heartbeat heartbeat -> new Heartbeat(heartbeat.groupId(), changed(heartbeat.member()));
             default -> request;
@@ -97,7 +98,12 @@ final class MistakenGroup implements Group {
         return mutation == GroupMutation.COMMITS_NOT_CHECKED
                 ? Optional.empty()
                 : group.refusalToCommit(
-                        new CommitOffsets(request.groupId(), changed(request.member()), request.offsets()), context);
+                        new CommitOffsets(
+                                request.groupId(),
+                                changed(request.member()),
+                                request.offsets(),
+                                GroupRequest.CommitRules.NATIVE),
+                        context);
     }
 
     @Override
@@ -141,7 +147,8 @@ final class MistakenGroup implements Group {
                         member.timeouts(),
                         member.protocols(),
                         OpaqueBytes.EMPTY,
-                        member.joinedAtMs()))
+                        member.joinedAtMs(),
+                        0))
                 .toList();
         return new ClassicGeneration(
                 generation.protocolType(),
@@ -149,7 +156,8 @@ final class MistakenGroup implements Group {
                 generation.protocolName(),
                 generation.leaderId(),
                 members,
-                generation.writtenAtMs());
+                generation.writtenAtMs(),
+                0);
     }
 
     @Override

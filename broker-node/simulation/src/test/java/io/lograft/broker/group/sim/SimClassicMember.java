@@ -119,7 +119,8 @@ final class SimClassicMember implements SimMember {
                 new GroupMemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1"),
                 place.timeouts(),
                 "consumer",
-                protocols());
+                protocols(),
+                "");
         process.send(request, timeoutMs, reply -> {
             if (of == round) {
                 joined(reply);

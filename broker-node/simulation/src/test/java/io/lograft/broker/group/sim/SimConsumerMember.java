@@ -108,9 +108,10 @@ final class SimConsumerMember implements SimMember {
                 new GroupMemberIdentity(memberId(), place.instanceId(), place.name(), "10.0.0.1"),
                 memberEpoch,
                 place.timeouts(),
-                new GroupMemberSubscription(place.preference() % 2 == 0 ? "uniform" : "range", topics, ""),
+                new GroupMemberSubscription(place.preference() % 2 == 0 ? "uniform" : "range", topics, "", ""),
                 held,
-                maxWaitMs);
+                maxWaitMs,
+                Set.of());
     }
 
     private void answered(GroupReply reply) {

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 /** Connects the members and their checks to the real shard, whose leaders have clocks that may be wrong. */
 final class SimCoordinator
         implements SimCoordination, SimShardHost.Scenario<GroupRequest>, SimShardPartition.Observer<GroupRecord> {
-    private static final GroupCoordinatorSettings SETTINGS =
-            new GroupCoordinatorSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, 7L * 24 * 3_600_000);
+    private static final GroupCoordinatorSettings SETTINGS = GroupCoordinatorSettings.withDefaults(
+            1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, 7L * 24 * 3_600_000);
 
     private final SimGroupClients groups;
     private final GroupMutation mutation;

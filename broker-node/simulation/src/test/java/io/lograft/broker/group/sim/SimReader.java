@@ -3,6 +3,7 @@ package io.lograft.broker.group.sim;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.CommitResult;
+import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.broker.group.GroupRequest.MemberRef;
@@ -80,7 +81,7 @@ final class SimReader {
     private void fetch(long forAssignment) {
         Map<Integer, Long> before = new HashMap<>();
         assigned.forEach(partition -> before.put(partition, process.checker().committed(groupId, partition)));
-        process.send(new FetchOffsets(groupId), TIMEOUT_MS, reply -> {
+        process.send(new FetchOffsets(groupId, MemberRef.OUTSIDER), TIMEOUT_MS, reply -> {
             if (forAssignment != assignment) {
                 return;
             }
@@ -123,14 +124,15 @@ final class SimReader {
         }
         isCommitting = true;
         long ofAssignment = assignment;
-        process.send(new CommitOffsets(groupId, member, offsets), TIMEOUT_MS, reply -> {
-            isCommitting = false;
-            committed(reply, offsets, ofAssignment);
-            then.run();
-            while (!isCommitting && !waiting.isEmpty()) {
-                waiting.poll().run();
-            }
-        });
+        process.send(
+                new CommitOffsets(groupId, member, offsets, GroupRequest.CommitRules.NATIVE), TIMEOUT_MS, reply -> {
+                    isCommitting = false;
+                    committed(reply, offsets, ofAssignment);
+                    then.run();
+                    while (!isCommitting && !waiting.isEmpty()) {
+                        waiting.poll().run();
+                    }
+                });
     }
 
     private void committed(GroupReply reply, List<OffsetCommit> offsets, long ofAssignment) {

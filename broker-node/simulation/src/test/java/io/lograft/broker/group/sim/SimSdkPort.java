@@ -98,9 +98,11 @@ abstract class SimSdkPort implements GroupMemberPort {
                 new io.lograft.broker.group.GroupMemberSubscription(
                         settings.assignor(),
                         send.subscription().topics(),
-                        send.subscription().pattern()),
+                        send.subscription().pattern(),
+                        ""),
                 send.owned(),
-                send.maxWaitMs());
+                send.maxWaitMs(),
+                Set.of());
         caller(send.number(), timeoutMs, done).ask(request, reply -> {
             if (!(reply instanceof GroupReply.Assigned assigned)) {
                 // It has left.
@@ -155,7 +157,8 @@ abstract class SimSdkPort implements GroupMemberPort {
                     identity(join.memberId()),
                     new GroupMemberTimeouts(settings.classicSessionMs(), settings.rebalanceTimeoutMs()),
                     "consumer",
-                    protocols);
+                    protocols,
+                    "");
             caller.ask(request, reply -> joined(number, (GroupReply.Joined) reply));
         } else if (call instanceof ClassicGroupRequest.Sync sync) {
             List<GroupRequest.Assignment> assignments = new ArrayList<>();
@@ -215,7 +218,7 @@ abstract class SimSdkPort implements GroupMemberPort {
 
     @Override
     public void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<FetchedGroupOffsets, Failure> done) {
-        process.send(new GroupRequest.FetchOffsets(settings.groupId()), timeoutMs, reply -> {
+        process.send(new GroupRequest.FetchOffsets(settings.groupId(), MemberRef.OUTSIDER), timeoutMs, reply -> {
             if (reply instanceof Refused refused) {
                 done.accept(null, failure(refused));
                 return;
@@ -244,30 +247,34 @@ abstract class SimSdkPort implements GroupMemberPort {
             }
         });
         MemberRef self = new MemberRef(committer.memberId(), committer.instanceId(), committer.epoch());
-        process.send(new GroupRequest.CommitOffsets(settings.groupId(), self, offsets), timeoutMs, reply -> {
-            if (reply instanceof Refused refused) {
-                commitRefused(points.keySet(), failure(refused));
-                done.accept(null, failure(refused));
-                return;
-            }
-            Map<PartitionId, Failure> refusals = new HashMap<>();
-            for (int i = 0; i < offsets.size(); i++) {
-                CommitResult result = ((GroupReply.Committed) reply).results().get(i);
-                if (result.code() == ErrorCode.NONE) {
-                    process.checker()
-                            .acknowledged(
-                                    settings.groupId(),
-                                    result.partition().partition(),
-                                    offsets.get(i).offset());
-                    acknowledged(offsets.get(i));
-                } else {
-                    Failure failure = new Failure(result.code(), result.message());
-                    commitRefused(points.keySet(), failure);
-                    refusals.put(result.partition(), failure);
-                }
-            }
-            done.accept(refusals, null);
-        });
+        process.send(
+                new GroupRequest.CommitOffsets(settings.groupId(), self, offsets, GroupRequest.CommitRules.NATIVE),
+                timeoutMs,
+                reply -> {
+                    if (reply instanceof Refused refused) {
+                        commitRefused(points.keySet(), failure(refused));
+                        done.accept(null, failure(refused));
+                        return;
+                    }
+                    Map<PartitionId, Failure> refusals = new HashMap<>();
+                    for (int i = 0; i < offsets.size(); i++) {
+                        CommitResult result =
+                                ((GroupReply.Committed) reply).results().get(i);
+                        if (result.code() == ErrorCode.NONE) {
+                            process.checker()
+                                    .acknowledged(
+                                            settings.groupId(),
+                                            result.partition().partition(),
+                                            offsets.get(i).offset());
+                            acknowledged(offsets.get(i));
+                        } else {
+                            Failure failure = new Failure(result.code(), result.message());
+                            commitRefused(points.keySet(), failure);
+                            refusals.put(result.partition(), failure);
+                        }
+                    }
+                    done.accept(refusals, null);
+                });
     }
 
     /** Creates a topic to which no partitions were added. */

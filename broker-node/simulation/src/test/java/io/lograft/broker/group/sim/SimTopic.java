@@ -22,7 +22,7 @@ record SimTopic(int partitionCount) implements GroupCoordinatorTopicView {
 
     @Override
     public Optional<Topic> find(String name) {
-        return name.equals(NAME) ? Optional.of(new Topic(ID, NAME, partitionCount)) : Optional.empty();
+        return name.equals(NAME) ? Optional.of(new Topic(ID, NAME, partitionCount, 0)) : Optional.empty();
     }
 
     @Override

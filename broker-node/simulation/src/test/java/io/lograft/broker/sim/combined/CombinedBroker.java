@@ -16,6 +16,7 @@ import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.classic.ClassicGroup;
@@ -74,6 +75,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
@@ -143,7 +145,7 @@ final class CombinedBroker {
                 remoteLoop,
                 uploads::reportLostObject);
         member.repairs().readBucketBy(remote.repairs()::read);
-        intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
+        intakes = ProduceBatchDispatcherFixture.environment(member.registry(), facts, loops);
         offsets =
                 new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote.times());
         reader = new PartitionFetchCursorFactory(
@@ -368,12 +370,14 @@ final class CombinedBroker {
 
     /** The partition's end, as a client would be told it. */
     CompletableFuture<OffsetLookupResult> end(PartitionId partition, int leaderEpoch) {
-        return offsets.find(new OffsetLookupQuery(partition, leaderEpoch, new OffsetLookupQuery.Position.Latest()));
+        return offsets.find(new OffsetLookupQuery(
+                partition, leaderEpoch, new OffsetLookupQuery.Position.Latest(), Isolation.UNCOMMITTED));
     }
 
     /** The partition's start, as a client would be told it. */
     CompletableFuture<OffsetLookupResult> start(PartitionId partition) {
-        return offsets.find(new OffsetLookupQuery(partition, -1, new OffsetLookupQuery.Position.Earliest()));
+        return offsets.find(
+                new OffsetLookupQuery(partition, -1, new OffsetLookupQuery.Position.Earliest(), Isolation.UNCOMMITTED));
     }
 
     /** One call of a redrive. */

@@ -125,7 +125,8 @@ final class CombinedClient {
                 cluster.leaderEpoch(partition.id()).orElseThrow(),
                 lastReadEpoch,
                 FetchStartPosition.Style.STREAM,
-                Isolation.COMMITTED);
+                Isolation.COMMITTED,
+                "");
         this.<Fetched>toLeader(partition.id(), (broker, at) -> broker.fetch(partition.id(), start), reply -> {
             world.trace(() -> "a read of " + partition + " at " + offset + " -> " + reply);
             reply.ifPresent(fetched ->

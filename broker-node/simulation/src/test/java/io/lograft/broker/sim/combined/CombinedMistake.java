@@ -118,7 +118,8 @@ enum CombinedMistake {
         }
         return real.stream()
                 .map(answer -> image.nameOf(answer.partition()).startsWith(CombinedTopics.RESULTS)
-                        ? new RestorePointBuilder.PartitionResponse(answer.partition(), List.of(), Set.of(), 0, 0, 0)
+                        ? new RestorePointBuilder.PartitionResponse(
+                                answer.partition(), List.of(), Set.of(), 0, 0, 0, Optional.empty())
                         : answer)
                 .toList();
     }

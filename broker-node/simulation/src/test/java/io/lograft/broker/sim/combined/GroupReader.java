@@ -99,7 +99,8 @@ final class GroupReader {
     }
 
     private void fetchOffsets(Consumer<Optional<GroupReply.Offsets>> answer) {
-        GroupRequest.FetchStableOffsets request = new GroupRequest.FetchStableOffsets(group, Set.of());
+        GroupRequest.FetchStableOffsets request =
+                new GroupRequest.FetchStableOffsets(group, Set.of(), GroupRequest.MemberRef.OUTSIDER);
         client.<GroupReply>toCoordinator(
                 InternalTopic.OFFSETS,
                 group,
@@ -122,7 +123,7 @@ final class GroupReader {
                 return;
             }
             CommittedOffset offset =
-                    reply.get().offsets().getOrDefault(partition.id(), new CommittedOffset(0, -1, "", 0));
+                    reply.get().offsets().getOrDefault(partition.id(), new CommittedOffset(0, -1, "", 0, 0, -1));
             if (cluster.number() > 1 && !reply.get().offsets().containsKey(partition.id()) && expires(partition)) {
                 run.ledger().hasNoOffset(group, partition.id());
             }
@@ -236,7 +237,8 @@ final class GroupReader {
                     group,
                     GroupRequest.MemberRef.OUTSIDER,
                     List.of(new GroupRequest.OffsetCommit(
-                            place.partition().id(), place.offset(), place.lastEpoch(), "")));
+                            place.partition().id(), place.offset(), place.lastEpoch(), "")),
+                    GroupRequest.CommitRules.NATIVE);
             client.<GroupReply>toCoordinator(
                     InternalTopic.OFFSETS,
                     group,

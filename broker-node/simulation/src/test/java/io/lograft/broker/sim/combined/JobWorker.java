@@ -5,6 +5,7 @@ import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
@@ -54,8 +55,8 @@ final class JobWorker {
     }
 
     private void acquire(Incarnation partition) {
-        QueueAcquireRequest demand =
-                new QueueAcquireRequest(List.of(partition.id()), world.between(1, 20), 1 << 20, true, 50);
+        QueueAcquireRequest demand = new QueueAcquireRequest(
+                List.of(partition.id()), world.between(1, 20), 1 << 20, true, 50, WorkerIsolation.UNKNOWN);
         client.<List<SeenRecord>>toLeader(
                 partition.id(),
                 (broker, at) -> session(broker).acquire(demand).thenApply(answer -> delivered(broker, answer)),
@@ -102,7 +103,7 @@ final class JobWorker {
         List<SeenRecord> accepted = new ArrayList<>();
         for (SeenRecord record : records) {
             QueueSettlement.Kind kind = verdict();
-            settlements.add(new QueueSettlement(record.offset(), record.offset(), kind));
+            settlements.add(new QueueSettlement(record.offset(), record.offset(), kind, QueueSettlement.BY_POLICY, ""));
             if (kind == QueueSettlement.Kind.ACCEPT) {
                 jobs.accepted(record);
                 accepted.add(record);

@@ -184,7 +184,8 @@ final class MirrorChecker {
                 cluster.leaderEpoch(id).orElseThrow(),
                 -1,
                 FetchStartPosition.Style.STREAM,
-                Isolation.COMMITTED);
+                Isolation.COMMITTED,
+                "");
         client.<Fetched>toLeader(id, (broker, at) -> broker.fetch(id, start), reply -> {
             reply.ifPresent(fetched -> fetched.records().forEach(record -> found.put(record.offset(), record.value())));
             long next = reply.map(Fetched::nextOffset).orElse(offset);
@@ -207,7 +208,8 @@ final class MirrorChecker {
     }
 
     private void checkGroup(boolean isPromoted, EndMirrorResponse ending) {
-        GroupRequest.FetchOffsets request = new GroupRequest.FetchOffsets(source.group);
+        GroupRequest.FetchOffsets request =
+                new GroupRequest.FetchOffsets(source.group, GroupRequest.MemberRef.OUTSIDER);
         client.<GroupReply>toCoordinator(
                 InternalTopic.OFFSETS,
                 source.group,

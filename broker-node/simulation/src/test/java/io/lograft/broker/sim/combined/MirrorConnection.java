@@ -189,9 +189,9 @@ final class MirrorConnection implements SourceClusterClient {
         return ask(() -> {
             Map<String, GroupState> groups = new TreeMap<>();
             source.committed().ifPresent(offset -> groups.put(source.group, state(GroupState.Kind.CONSUMERS)));
-            groups.put(source.queue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE));
+            groups.put(source.queue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE, Map.of(), Set.of()));
             groups.put(source.movedGroup, readerOfOutput(GroupState.Kind.CONSUMERS, Map.of()));
-            groups.put(source.movedQueue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE));
+            groups.put(source.movedQueue, new GroupState(true, Map.of(), GroupState.Kind.QUEUE, Map.of(), Set.of()));
             groups.keySet().removeIf(selected.negate());
             return groups;
         });
@@ -209,14 +209,21 @@ final class MirrorConnection implements SourceClusterClient {
     private GroupState readerOfOutput(GroupState.Kind kind, Map<String, String> settings) {
         return new GroupState(
                 true,
-                Map.of(source.output, new Position(source.log(source.output).stableOffset(), "")),
+                Map.of(
+                        source.output,
+                        Position.atOffset(source.log(source.output).stableOffset(), "")),
                 kind,
-                settings);
+                settings,
+                Set.of());
     }
 
     private GroupState state(GroupState.Kind kind) {
         return new GroupState(
-                true, Map.of(source.input, new Position(source.committed().orElse(0L), "")), kind);
+                true,
+                Map.of(source.input, Position.atOffset(source.committed().orElse(0L), "")),
+                kind,
+                Map.of(),
+                Set.of());
     }
 
     @Override
@@ -226,7 +233,7 @@ final class MirrorConnection implements SourceClusterClient {
 
     @Override
     public CompletableFuture<Acls> acls(int broker) {
-        return ask(() -> new Acls(List.copyOf(source.rules), List.of(), List.of()));
+        return ask(() -> new Acls(List.copyOf(source.rules), List.of(), List.of(), true));
     }
 
     @Override

@@ -178,7 +178,9 @@ final class MirrorHost implements MirrorTargetClusterClient {
                         group,
                         other -> other.broker
                                 .groups()
-                                .fetchOffsets(new GroupRequest.FetchOffsets(group), new CompletableFuture<>()))
+                                .fetchOffsets(
+                                        new GroupRequest.FetchOffsets(group, GroupRequest.MemberRef.OUTSIDER),
+                                        new CompletableFuture<>()))
                 .thenApply(reply -> {
                     Map<PartitionId, LocalOffset> offsets = new TreeMap<>();
                     ((GroupReply.Offsets) reply)
@@ -204,7 +206,8 @@ final class MirrorHost implements MirrorTargetClusterClient {
                                 one.getValue().offset(),
                                 replacesOwnOffsets() ? CommittedOffset.MIRRORED : leaderEpoch,
                                 ""))
-                        .toList());
+                        .toList(),
+                GroupRequest.CommitRules.NATIVE);
         return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
                 .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
                     if (result.code() != ErrorCode.NONE) {

@@ -105,7 +105,8 @@ final class MirrorOwnershipDraws {
             GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
                     source.movedGroup,
                     GroupRequest.MemberRef.OUTSIDER,
-                    List.of(new GroupRequest.OffsetCommit(output, OWN_OFFSET, -1, "")));
+                    List.of(new GroupRequest.OffsetCommit(output, OWN_OFFSET, -1, "")),
+                    GroupRequest.CommitRules.NATIVE);
             client.<GroupReply>toCoordinator(
                     InternalTopic.OFFSETS,
                     source.movedGroup,
@@ -124,7 +125,10 @@ final class MirrorOwnershipDraws {
                 output -> client.<QueueAdminResult>toLeader(
                         output,
                         (broker, at) -> broker.queues()
-                                .command(source.movedQueue, output, new QueuePartitionAdminOperation.Reset(OWN_OFFSET)),
+                                .command(
+                                        source.movedQueue,
+                                        output,
+                                        QueuePartitionAdminOperation.Reset.toOffset(OWN_OFFSET)),
                         reply -> moved(
                                 source.movedQueue,
                                 this::moveQueue,
@@ -187,7 +191,9 @@ final class MirrorOwnershipDraws {
                     InternalTopic.OFFSETS,
                     name,
                     (broker, at) -> broker.groups()
-                            .fetchOffsets(new GroupRequest.FetchOffsets(name), new CompletableFuture<>()),
+                            .fetchOffsets(
+                                    new GroupRequest.FetchOffsets(name, GroupRequest.MemberRef.OUTSIDER),
+                                    new CompletableFuture<>()),
                     reply -> judge.accept(reply.filter(GroupReply.Offsets.class::isInstance)
                             .map(found -> ((GroupReply.Offsets) found)
                                     .offsets()

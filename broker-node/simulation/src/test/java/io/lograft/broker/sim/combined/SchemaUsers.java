@@ -77,7 +77,7 @@ final class SchemaUsers implements CombinedPart {
         String name = "s" + givenIds.size();
         String text = "{\"type\":\"fixed\",\"name\":\"" + name + "\",\"size\":1}";
         SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
-                SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
+                SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""), 0, 0);
         int id = change(cluster, image -> registration.decide(image, parsed)).id();
         run.tally().count(Tally.Event.SCHEMA_REGISTERED);
         if (!givenIds.add(id)) {

@@ -5,6 +5,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.read.RemoteLogReader;
@@ -57,7 +58,7 @@ final class DamagedBroker {
         FreshMetadataBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         FetchBatchSource source = bucket.map(store -> startUploads(cluster.world(), store.callsOf(process)))
                 .orElseGet(cluster.mistake()::localSource);
-        intakes = new ProduceBatchDispatcher.Environment(
+        intakes = ProduceBatchDispatcherFixture.environment(
                 registry,
                 facts,
                 process.threads().loops("codec", 1, process.machine().clock()));

@@ -50,6 +50,7 @@ final class Writers {
                     TIMEOUT_MS,
                     -1,
                     SentSequences.NONE,
+                    Optional.empty(),
                     Optional.empty());
         }
     }

@@ -130,10 +130,11 @@ public final class SimQueueHost {
 
         private QueueSettlement translate(QueueSettlement said) {
             if (mutation == Mutation.UNTRIED_TAKEN_FOR_DONE && said.kind() == QueueSettlement.Kind.UNTRIED) {
-                return new QueueSettlement(said.first(), said.last(), QueueSettlement.Kind.ACCEPT);
+                return new QueueSettlement(
+                        said.first(), said.last(), QueueSettlement.Kind.ACCEPT, QueueSettlement.BY_POLICY, "");
             }
             return mutation == Mutation.PAUSES_NOT_PASSED_ON
-                    ? new QueueSettlement(said.first(), said.last(), said.kind())
+                    ? new QueueSettlement(said.first(), said.last(), said.kind(), QueueSettlement.BY_POLICY, "")
                     : said;
         }
 

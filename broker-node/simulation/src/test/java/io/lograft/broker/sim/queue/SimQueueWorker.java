@@ -131,7 +131,8 @@ final class SimQueueWorker {
             world.after(world.between(leaseMs / 2, 2 * leaseMs), () -> finish(outcomes));
         } else if (world.chance(0.02)) {
             List<QueueSettlement> renewals = acquired.ranges().stream()
-                    .map(span -> new QueueSettlement(span.first(), span.last(), Kind.RENEW))
+                    .map(span ->
+                            new QueueSettlement(span.first(), span.last(), Kind.RENEW, QueueSettlement.BY_POLICY, ""))
                     .toList();
             world.after(
                     leaseMs / 2,
@@ -150,8 +151,9 @@ final class SimQueueWorker {
         List<QueueSettlement> outcomes = new ArrayList<>();
         for (long offset : QueueChecker.offsets(acquired)) {
             String key = records.get(offset).key();
-            QueueSettlement outcome =
-                    failedKeys.contains(key) ? new QueueSettlement(offset, offset, Kind.UNTRIED) : handle(offset, key);
+            QueueSettlement outcome = failedKeys.contains(key)
+                    ? new QueueSettlement(offset, offset, Kind.UNTRIED, QueueSettlement.BY_POLICY, "")
+                    : handle(offset, key);
             if (outcome.kind() != Kind.ACCEPT && key != null && run.isOrdered()) {
                 failedKeys.add(key);
             }
@@ -165,7 +167,7 @@ final class SimQueueWorker {
             return new QueueSettlement(offset, offset, Kind.RETRY, STUCK_PAUSE_MS, "its key is stuck");
         }
         if (!world.chance(run.failureChance())) {
-            return new QueueSettlement(offset, offset, Kind.ACCEPT);
+            return new QueueSettlement(offset, offset, Kind.ACCEPT, QueueSettlement.BY_POLICY, "");
         }
         long pauseMs = kind == QueueWorkerKind.NATIVE && world.chance(0.3)
                 ? world.between(0, 1_000)

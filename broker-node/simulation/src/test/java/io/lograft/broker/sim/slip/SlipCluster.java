@@ -5,8 +5,8 @@ import io.lograft.broker.log.LogFolder;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.sim.ProduceBatchRequestFixture;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimDisk;
@@ -140,7 +140,7 @@ final class SlipCluster implements SimTenant {
         machines.partitionImage(partition)
                 .flatMap(known -> replica(known.leader(), partition))
                 .filter(leader -> isWriting)
-                .ifPresent(leader -> leader.produce(new ProduceBatchRequest(
+                .ifPresent(leader -> leader.produce(ProduceBatchRequestFixture.request(
                         batch,
                         BatchHeader.read(batch, 0),
                         RequiredAcks.ALL,

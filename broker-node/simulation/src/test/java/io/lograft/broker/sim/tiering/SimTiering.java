@@ -111,7 +111,7 @@ public final class SimTiering {
     public static RemoteLogReader.Sizes readerSizes(SimProcess process, long cacheBytes) {
         return process.brokerId().value() % 2 == 0
                 ? new RemoteLogReader.Sizes(cacheBytes, 0, 0)
-                : new RemoteLogReader.Sizes(cacheBytes, 0);
+                : RemoteLogReader.Sizes.withUsualChunks(cacheBytes, 0);
     }
 
     // ---- faults

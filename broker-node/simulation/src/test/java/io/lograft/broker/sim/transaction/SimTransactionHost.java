@@ -191,8 +191,8 @@ public final class SimTransactionHost {
         CompletableFuture<GroupReply> stored = transactions.commitOffsets(id, producer, flow, commit);
         if (mutation == Mutation.OFFSETS_ACKNOWLEDGED_EARLY) {
             PartitionId source = commit.offsets().getFirst().partition();
-            return CompletableFuture.completedFuture(
-                    new GroupReply.Committed(List.of(new GroupReply.CommitResult(source, ErrorCode.NONE, ""))));
+            return CompletableFuture.completedFuture(new GroupReply.Committed(
+                    List.of(new GroupReply.CommitResult(source, ErrorCode.NONE, "", Optional.empty()))));
         }
         return stored;
     }
@@ -201,7 +201,8 @@ public final class SimTransactionHost {
 
     CompletableFuture<GroupReply> fetchStableOffsets(String groupId) {
         return groups.fetchStableOffsets(
-                new GroupRequest.FetchStableOffsets(groupId, Set.of()), new CompletableFuture<>());
+                new GroupRequest.FetchStableOffsets(groupId, Set.of(), GroupRequest.MemberRef.OUTSIDER),
+                new CompletableFuture<>());
     }
 
     CompletableFuture<TransactionReply> abort(String id) {

@@ -260,7 +260,8 @@ final class SimTransactionalProducer {
             GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
                     SimTransactions.GROUP,
                     GroupRequest.MemberRef.OUTSIDER,
-                    List.of(new GroupRequest.OffsetCommit(id.source(), transaction.serial, -1, "")));
+                    List.of(new GroupRequest.OffsetCommit(id.source(), transaction.serial, -1, "")),
+                    GroupRequest.CommitRules.NATIVE);
             group.send(at -> at.host().commitOffsets(id.name(), writer, flow, commit), reply -> {
                 trace(() -> "the offset of " + transaction + " -> " + reply);
                 ErrorCode code = switch (reply.orElse(null)) {

@@ -46,7 +46,8 @@ public final class TransactionMistakes {
                     write.deadlineMs(),
                     write.clientLeaderEpoch(),
                     write.sequences(),
-                    write.atOffset());
+                    write.atOffset(),
+                    null);
         }
         return event;
     }
