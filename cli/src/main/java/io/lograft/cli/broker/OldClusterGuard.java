@@ -1,7 +1,5 @@
 package io.lograft.cli.broker;
 
-import io.lograft.broker.access.login.BrokerCertificates;
-import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.member.KnownVotersFile;
@@ -13,8 +11,6 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.LograftOptions;
-import io.lograft.client.tls.Certificates;
-import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
@@ -25,7 +21,6 @@ import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -35,16 +30,13 @@ import java.util.stream.Stream;
 
 /**
  * Refuses the start of a broker whose cluster is below {@link MetadataVersion#OLDEST_SERVED}, if older brokers still run
- * it, or if the raise to that version would do harm. It changes no file, so the former version can be started again.
+ * it, or if the raise to that version {@linkplain HarmfulUpgradeCheck would do harm}. It changes no file, so the former version can be started again.
  *
  * <p>A broker that does not answer counts as stopped. If most voters are old after all, nothing is raised,
  * and the broker's session refuses their metadata, which is still before the logs are opened.
  */
 final class OldClusterGuard {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    /** The only metadata version, that of Lograft 0.2.0, at which all users of {@code ca.crt} had their common names. */
-    private static final int COMMON_NAMES_VERSION = 4;
 
     private final BrokerConfig config;
     private final BrokerDirectoryLayout directories;
@@ -62,11 +54,11 @@ final class OldClusterGuard {
         Optional<ClusterImage> stored = storedMetadata();
         boolean isOld = stored.map(image -> image.metadataVersion() < MetadataVersion.OLDEST_SERVED)
                 .orElseGet(directories::mayBelongToOldCluster);
+        if (stored.isPresent()) {
+            new HarmfulUpgradeCheck(config, stored.get()).check();
+        }
         if (isOld) {
             checkStopped(stored);
-        }
-        if (stored.isPresent() && stored.get().metadataVersion() == COMMON_NAMES_VERSION) {
-            checkUserNames();
         }
     }
 
@@ -126,30 +118,5 @@ final class OldClusterGuard {
         } catch (LograftException notServing) {
             return Optional.empty();
         }
-    }
-
-    private void checkUserNames() throws IOException {
-        Optional<X509Certificate> authority = customAuthorityWithoutRules();
-        if (authority.isPresent()) {
-            throw new CliFailure(
-                    ErrorCode.UNSAFE_CHANGE.name(),
-                    "nothing was changed: Lograft 0.2.0 named the users with a certificate of "
-                            + authority.get().getSubjectX500Principal().getName()
-                            + " by their common name, and this version would take their whole subject."
-                            + " Set ssl.principal.mapping.rules on every broker: a rule such as"
-                            + " RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT keeps common names,"
-                            + " and DEFAULT alone chooses whole subjects");
-        }
-    }
-
-    private Optional<X509Certificate> customAuthorityWithoutRules() throws IOException {
-        Optional<Path> directory = config.security().directoryOf(config.brokerId());
-        if (directory.isEmpty() || !config.security().subjectNames().equals(CertificateSubjectMapper.WHOLE_SUBJECT)) {
-            return Optional.empty();
-        }
-        return new TlsFiles(directory.get(), BrokerCertificates.requirementsFor(config.brokerId()))
-                .content().authorities().certificates().stream()
-                        .filter(authority -> !Certificates.isLograftAuthority(authority))
-                        .findFirst();
     }
 }
