@@ -12,5 +12,7 @@
     <module name="TodoComment"><property name="format" value="TODO(?! \(#\d+\))|FIXME|XXX"/></module>
     <module name="EmptyCatchBlock"/>
     <module name="AvoidStarImport"/>
+    <!-- Gson is on the class path only for gRPC and protobuf-java-util. Our JSON library is Jackson. -->
+    <module name="IllegalImport"><property name="illegalPkgs" value="com.google.gson"/></module>
   </module>
 </module>
