@@ -127,7 +127,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "security user add jörg --password-file DIR/lög", "added: jörg"),
                 new Row(Cluster.TOPICS, "security user remove jörg", "removed: role viewer of User:jörg"),
                 new Row(Cluster.TOPICS, "security user remove jürg", "run: lograft security block", 1),
-                new Row(Cluster.TOPICS, "security user import DIR/lög", "it has no PlainLoginModule", 1),
+                new Row(Cluster.TOPICS, "security user import DIR/lög", "was read as a JAAS file", 1),
                 new Row(Cluster.TOPICS, "security user list", "jörg"),
                 new Row(
                         Cluster.TOPICS,
