@@ -13,29 +13,29 @@ import java.util.Optional;
  * <tr><td>delete</td><td>not possible</td></tr>
  * </table>
  *
- * <p>Each internal topic's name is reserved only since a certain metadata version. A topic that a user created with
- * that name before that version remains an ordinary topic, so the name alone does not make a topic internal: see
+ * <p>Only the name of {@link #OFFSETS} has always been reserved. A topic that a user created with one of the other names
+ * before that was reserved remains an ordinary topic, so the name alone does not make a topic internal: see
  * {@link #of}.
  */
 public enum InternalTopic {
-    OFFSETS("__consumer_offsets", 1, "consumer groups", "group"),
-    TRANSACTIONS("__transaction_state", 5, "transactions", "transactional id"),
-    QUEUES("__share_group_state", 5, "queues", "queue"),
-    SCHEMAS("__schemas", 6, "schemas", "schema");
+    OFFSETS("__consumer_offsets", "consumer groups", "group"),
+    TRANSACTIONS("__transaction_state", "transactions", "transactional id"),
+    QUEUES("__share_group_state", "queues", "queue"),
+    SCHEMAS("__schemas", "schemas", "schema");
 
     private final String topicName;
-    private final int sinceMetadataVersion;
+
     private final String contents;
     private final String keyName;
 
-    InternalTopic(String topicName, int sinceMetadataVersion, String contents, String keyName) {
+    InternalTopic(String topicName, String contents, String keyName) {
         this.topicName = topicName;
-        this.sinceMetadataVersion = sinceMetadataVersion;
+
         this.contents = contents;
         this.keyName = keyName;
     }
 
-    /** The internal topic that has this name, or will have it after an upgrade. */
+    /** The internal topic that has this name. */
     public static Optional<InternalTopic> named(String name) {
         return Arrays.stream(values())
                 .filter(topic -> topic.topicName.equals(name))
@@ -44,7 +44,7 @@ public enum InternalTopic {
 
     /** Returns which internal topic an existing topic is, if any, given its name and its internal flag. */
     public static Optional<InternalTopic> of(String name, boolean isMarkedInternal) {
-        return named(name).filter(topic -> isMarkedInternal || topic.isReservedIn(1));
+        return named(name).filter(topic -> isMarkedInternal || topic == OFFSETS);
     }
 
     public String topicName() {
@@ -61,23 +61,10 @@ public enum InternalTopic {
         return keyName;
     }
 
-    /**
-     * Returns whether the topic's name is reserved in this metadata version, so that brokers may create it and users
-     * may not.
-     */
-    public boolean isReservedIn(int metadataVersion) {
-        return metadataVersion >= sinceMetadataVersion;
-    }
-
     /** Returns the error message for a user who tries to create the topic. */
     public String refusalToCreate() {
         return "'" + topicName + "' is the internal topic for " + contents + ", which is created with the first "
                 + keyName;
-    }
-
-    /** Returns the error message for a metadata version that is too old for the topic. */
-    public String refusalBeforeUpgrade() {
-        return contents + " need metadata version " + sinceMetadataVersion + ": run `lograft metadata upgrade`";
     }
 
     /** Returns the error message for a client that writes to the topic. */

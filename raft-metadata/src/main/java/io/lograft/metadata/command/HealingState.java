@@ -24,7 +24,7 @@ public record HealingState(
         Optional<Retirement> retirement,
         List<HealthVerdict> verdicts,
         Optional<BrokerId> standsInFor) {
-    /** The state of every broker below metadata version 6. */
+    /** The state of a broker about which the controller has noted nothing. */
     public static final HealingState NONE =
             new HealingState(Observed.NOTHING, 0, Optional.empty(), List.of(), Optional.empty());
 

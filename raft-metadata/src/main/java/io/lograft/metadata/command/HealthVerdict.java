@@ -21,7 +21,7 @@ public record HealthVerdict(
         SLOW_DISK,
         STALLED_LOOP,
         BROKEN_LINK,
-        /** The broker is slow from another cause, which the detail names. It needs {@link Feature#SLOW_BROKERS}. */
+        /** The broker is slow from another cause, which the detail names. */
         SLOW_BROKER;
 
         public boolean isSlowness() {

@@ -1,20 +1,14 @@
 package io.lograft.metadata.command;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.GroupSettingTable;
-import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
-import io.lograft.metadata.setting.RetentionSettingTable;
-import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.BrokerId;
-import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -28,8 +22,8 @@ import java.util.UUID;
 public sealed interface MetadataCommand {
 
     /**
-     * Returns the first {@link MetadataVersion} that supports this command. The controller rejects the command while
-     * the cluster's version is lower.
+     * Returns the version of the newest {@link Feature} that this command needs, or else the first version. The controller
+     * rejects the command while the cluster's version is lower.
      */
     default int neededVersion() {
         return MetadataVersion.FIRST;
@@ -50,22 +44,12 @@ public sealed interface MetadataCommand {
     }
 
     /** Removes the registration of a broker that is gone for good; refused while it is live or has replicas. */
-    record ForgetBroker(BrokerRef broker) implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.FORGET_BROKER.version();
-        }
-    }
+    record ForgetBroker(BrokerRef broker) implements MetadataCommand {}
 
     /** Stores a broker's advertised Kafka addresses, one for each of its listeners, in order. */
     record AnnounceKafkaAddresses(BrokerRef broker, List<BrokerAddress> addresses) implements MetadataCommand {
         public AnnounceKafkaAddresses {
             addresses = List.copyOf(addresses);
-        }
-
-        @Override
-        public int neededVersion() {
-            return Feature.KAFKA_ADDRESSES.version();
         }
     }
 
@@ -157,12 +141,7 @@ public sealed interface MetadataCommand {
     }
 
     /** Lets a drained broker lead partitions and join ISRs again. */
-    record UndrainBroker(BrokerRef broker) implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.UNDRAIN.version();
-        }
-    }
+    record UndrainBroker(BrokerRef broker) implements MetadataCommand {}
 
     /**
      * Creates a topic.
@@ -242,7 +221,7 @@ public sealed interface MetadataCommand {
      *
      * @param partitionCount the number that the topic has afterwards
      * @param placementSeed random, as for a new topic
-     * @param timeMs set by the controller from {@link Feature#TOPIC_GROWTH} on, else 0
+     * @param timeMs set by the controller; 0 in old logs
      */
     record AddPartitions(String name, int partitionCount, long placementSeed, long timeMs) implements MetadataCommand {
         public AddPartitions(String name, int partitionCount, long placementSeed) {
@@ -255,12 +234,7 @@ public sealed interface MetadataCommand {
     }
 
     /** Starts adding replicas to topics that were created with too few because brokers were down. */
-    record AddMissingReplicas() implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.TOPIC_GROWTH.version();
-        }
-    }
+    record AddMissingReplicas() implements MetadataCommand {}
 
     /**
      * Creates a topic with a manual replica assignment.
@@ -272,22 +246,12 @@ public sealed interface MetadataCommand {
         public PlaceTopic {
             replicas = replicas.stream().map(List::copyOf).toList();
         }
-
-        @Override
-        public int neededVersion() {
-            return Feature.REPLICA_ASSIGNMENTS.version();
-        }
     }
 
     /** Adds partitions with a manual replica assignment. {@code replicas} covers only the new partitions. */
     record PlacePartitions(AddPartitions partitions, List<List<BrokerId>> replicas) implements MetadataCommand {
         public PlacePartitions {
             replicas = replicas.stream().map(List::copyOf).toList();
-        }
-
-        @Override
-        public int neededVersion() {
-            return Feature.REPLICA_ASSIGNMENTS.version();
         }
     }
 
@@ -319,9 +283,7 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
-            return changes.stream()
-                    .mapToInt(MetadataCommand::neededVersion)
-                    .reduce(Feature.BATCHED_TOPIC_CHANGES.version(), Math::max);
+            return changes.stream().mapToInt(MetadataCommand::neededVersion).reduce(MetadataVersion.FIRST, Math::max);
         }
     }
 
@@ -335,10 +297,6 @@ public sealed interface MetadataCommand {
     record AlterSettings(
             SettingsOwner owner, SortedMap<String, String> set, SortedSet<String> remove, boolean validateOnly)
             implements MetadataCommand {
-        private static final Set<String> RACK_AND_LOGGING_KEYS = Set.of(
-                OperationsSettingTable.RACK.key(),
-                OperationsSettingTable.LOGGING_LEVEL.key(),
-                OperationsSettingTable.LOGGING_FORMAT.key());
 
         public AlterSettings {
             set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
@@ -348,33 +306,19 @@ public sealed interface MetadataCommand {
         @Override
         public int neededVersion() {
             return set.keySet().stream()
-                    .mapToInt(key -> featureOf(key).version())
-                    .reduce(Feature.DYNAMIC_SETTINGS.version(), Math::max);
+                    .flatMap(key -> featureOf(key).stream())
+                    .mapToInt(Feature::version)
+                    .reduce(MetadataVersion.FIRST, Math::max);
         }
 
-        private static Feature featureOf(String key) {
-            if (HealthSettingTable.has(key)) {
-                return Feature.BROKER_HEALTH;
-            }
-            if (TopicPolicySettingTable.has(key)) {
-                return TopicPolicySettingTable.isReservation(key) ? Feature.TOPIC_INCARNATIONS : Feature.TOPIC_POLICIES;
-            }
+        /** Returns the feature that the setting of a broker or group with this key belongs to, if any. */
+        public static Optional<Feature> featureOf(String key) {
             if (key.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())) {
-                return Feature.PAUSED_SCHEMA_IDS;
+                return Optional.of(Feature.PAUSED_SCHEMA_IDS);
             }
-            if (key.equals(RetentionSettingTable.DELETIONS_PAUSED.key())) {
-                return Feature.PAUSED_DELETIONS;
-            }
-            if (key.equals(RetentionSettingTable.UNCONFIRMED_METADATA.key())) {
-                return Feature.UNCONFIRMED_METADATA;
-            }
-            if (key.equals(GroupSettingTable.EARLIEST_RESET.key())) {
-                return Feature.EARLIEST_RESET;
-            }
-            if (BalanceSettingTable.has(key)) {
-                return Feature.HEALING;
-            }
-            return RACK_AND_LOGGING_KEYS.contains(key) ? Feature.RACKS_AND_LOGGING : Feature.DYNAMIC_SETTINGS;
+            return key.equals(GroupSettingTable.EARLIEST_RESET.key())
+                    ? Optional.of(Feature.EARLIEST_RESET)
+                    : Optional.empty();
         }
     }
 
@@ -384,27 +328,10 @@ public sealed interface MetadataCommand {
             put = List.copyOf(put);
             remove = List.copyOf(remove);
         }
-
-        @Override
-        public int neededVersion() {
-            return Feature.ACCESS_CONTROL.version();
-        }
     }
 
     /** Changes a mirror, or the link of one of its topics. */
-    record AlterMirror(MirrorChange change) implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return switch (change) {
-                case MirrorChange.OwnershipChange any -> Feature.MIRROR_OWNERSHIP.version();
-                case MirrorChange.CopyAccess copy when copy.wallMs() > 0 -> Feature.MIRROR_OWNERSHIP.version();
-                case MirrorChange.MoveHolds any -> Feature.MIRROR_HOLDS.version();
-                case MirrorChange.StandbyChange any -> Feature.STANDBY_MIRRORS.version();
-                case MirrorChange.ProgressChange any -> Feature.MIRROR_PROGRESS.version();
-                default -> Feature.MIRRORS.version();
-            };
-        }
-    }
+    record AlterMirror(MirrorChange change) implements MetadataCommand {}
 
     /** Changes in-sync sets; each proposal is decided by itself, in the order of the list. */
     record AlterIsr(List<IsrProposal> proposals) implements MetadataCommand {
@@ -418,20 +345,10 @@ public sealed interface MetadataCommand {
      * Idempotent.
      */
     record CommitRemoteLog(BrokerRef leader, int leaderEpoch, MetadataRecord.RemoteLogRecord log)
-            implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.REMOTE_STORAGE.version();
-        }
-    }
+            implements MetadataCommand {}
 
     /** Confirms that the leader of a sealed partition has uploaded its whole log. Idempotent. */
-    record ConfirmTail(BrokerRef leader, int leaderEpoch, PartitionId partition) implements MetadataCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.SEALED_TOPICS.version();
-        }
-    }
+    record ConfirmTail(BrokerRef leader, int leaderEpoch, PartitionId partition) implements MetadataCommand {}
 
     /**
      * Takes the objects of a deleted topic one step towards their deletion. May be repeated.
@@ -445,43 +362,15 @@ public sealed interface MetadataCommand {
             PURGING,
             PURGED
         }
-
-        @Override
-        public int neededVersion() {
-            return Feature.REMOTE_STORAGE.version();
-        }
     }
 
     /** Brings a deleted topic, or a part of a lost cluster, back from remote storage. */
     record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            if (step instanceof RestoreStep.SkipLost || step instanceof RestoreStep.SetSchemaIdFloor) {
-                return Feature.COPY_RESTORES.version();
-            }
-            List<MetadataRecord.DeletedTopicRecord> topics = switch (step) {
-                case RestoreStep.Create create -> List.of(create.topic());
-                case RestoreStep.Adopt adopt -> adopt.deletedTopics();
-                default -> List.of();
-            };
-            if (topics.stream().anyMatch(shape -> shape.topic().flushMode() == FlushMode.QUORUM)) {
-                return Feature.QUORUM_FLUSH.version();
-            }
-            if ((step instanceof RestoreStep.Undelete undelete && undelete.exchanges())
-                    || topics.stream()
-                            .anyMatch(shape -> shape.topic().growth().incarnation() > 0 || shape.wasNameReused())) {
-                return Feature.TOPIC_INCARNATIONS.version();
-            }
-            if (step instanceof RestoreStep.AdoptReplicas
-                    || topics.stream()
-                            .map(shape -> shape.topic().growth())
-                            .anyMatch(growth -> !growth.offsetGaps().isEmpty()
-                                    || !growth.renamedEpochs().isEmpty())) {
-                return Feature.OFFSET_JUMPS.version();
-            }
-            boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete
-                    && (!undelete.newName().isEmpty() || undelete.timeMs() != 0);
-            return hasNameOrTime ? Feature.RESTORE_EPOCHS.version() : Feature.REMOTE_STORAGE.version();
+            return step instanceof RestoreStep.SkipLost || step instanceof RestoreStep.SetSchemaIdFloor
+                    ? Feature.COPY_RESTORES.version()
+                    : MetadataVersion.FIRST;
         }
     }
 
@@ -498,7 +387,7 @@ public sealed interface MetadataCommand {
 
     /**
      * Returns leadership to the first replica in assignment where that is in sync; at most {@code partitionsMax}
-     * partitions.
+     * partitions. Only old logs have it, because {@link ElectLeaders} has replaced it.
      */
     record ElectPreferredLeaders(int partitionsMax) implements MetadataCommand {}
 
@@ -539,12 +428,7 @@ public sealed interface MetadataCommand {
     }
 
     /** The commands by which a cluster heals and balances itself. */
-    sealed interface HealingCommand extends MetadataCommand {
-        @Override
-        default int neededVersion() {
-            return Feature.HEALING.version();
-        }
-    }
+    sealed interface HealingCommand extends MetadataCommand {}
 
     /** Begins, redirects or cancels moves for the controller; each is decided by itself, in the order of the list. */
     record MoveReplicas(List<PlannedMove> moves) implements HealingCommand {
@@ -564,12 +448,7 @@ public sealed interface MetadataCommand {
     record SetMaintenance(BrokerId broker, long untilMs) implements HealingCommand {}
 
     /** Records which voter a broker stands in for, so that any later controller can give the vote back. */
-    record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements HealingCommand {
-        @Override
-        public int neededVersion() {
-            return Feature.LENT_VOTES.version();
-        }
-    }
+    record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements HealingCommand {}
 
     /** Starts removing a broker from the cluster. An empty order cancels the removal. */
     record RetireBroker(BrokerId broker, Optional<Retirement> order) implements HealingCommand {}
@@ -578,11 +457,6 @@ public sealed interface MetadataCommand {
     record JudgeBroker(BrokerRef broker, List<HealthVerdict> verdicts) implements MetadataCommand {
         public JudgeBroker {
             verdicts = List.copyOf(verdicts);
-        }
-
-        @Override
-        public int neededVersion() {
-            return Feature.BROKER_HEALTH.version();
         }
     }
 }

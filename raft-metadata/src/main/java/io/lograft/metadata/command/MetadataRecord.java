@@ -244,7 +244,7 @@ public sealed interface MetadataRecord {
      * @param isPinned an operator chose its replicas, so the controller moves them only to heal or to decommission
      * @param commitMode the flush mode under which the replicas may hold committed records now. Only the leader changes
      *     it, so it follows the topic's {@code flush.mode} with a delay. It is QUORUM only from when all replicas are in
-     *     sync until the leader has confirmed a smaller ISR. It stays COMMIT before metadata version 8
+     *     sync until the leader has confirmed a smaller ISR
      * @param epochGap the newest gap that a leader has named
      */
     record PartitionRecord(

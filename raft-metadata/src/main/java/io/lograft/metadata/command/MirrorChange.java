@@ -43,7 +43,7 @@ public sealed interface MirrorChange {
     /** Records that a leader skipped offsets that the source no longer has. */
     record Skip(PartitionId partition, TopicLink.Gap gap) implements MirrorChange {}
 
-    /** A change of a {@link MirrorProgress}, which needs {@link Feature#MIRROR_PROGRESS}. */
+    /** A change of a {@link MirrorProgress}. */
     sealed interface ProgressChange extends MirrorChange {
         String mirror();
     }
@@ -78,19 +78,16 @@ public sealed interface MirrorChange {
     /** Replaces {@link MirrorProgress#groupsAtRisk}. */
     record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements ProgressChange {}
 
-    /** A change that needs {@link Feature#STANDBY_MIRRORS}. */
-    sealed interface StandbyChange extends MirrorChange {}
-
     /** Sets a mirror's throttle. 0 removes the limit. */
-    record SetThrottle(String mirror, long bytesPerSecond) implements StandbyChange {}
+    record SetThrottle(String mirror, long bytesPerSecond) implements MirrorChange {}
 
     /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
-    record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements StandbyChange {}
+    record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements MirrorChange {}
 
     /**
      * Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope.
      *
-     * @param wallMs the time of the change; 0 without {@link Feature#MIRROR_OWNERSHIP}
+     * @param wallMs the time of the change; 0 in old logs
      * @param promotedCount how many topics were promoted when the change was planned. With a time, it is refused if
      *     there are more now, because it might change their ACLs
      */
@@ -102,7 +99,7 @@ public sealed interface MirrorChange {
             List<Long> gone,
             long wallMs,
             int promotedCount)
-            implements StandbyChange {
+            implements MirrorChange {
         public CopyAccess(
                 String mirror,
                 FollowedAccess.Scope scope,
@@ -118,23 +115,20 @@ public sealed interface MirrorChange {
     }
 
     /** A leader renews {@link TopicLink.Findings#caughtUpAtMs} for its partitions. */
-    record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements StandbyChange {}
+    record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements MirrorChange {}
 
     /** Gives a mirrored topic the gaps of its source's partitions, so that a later failover jumps past them. */
-    record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements StandbyChange {}
+    record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements MirrorChange {}
 
     /**
-     * Moves the holds of a topic's partitions, which needs {@link Feature#MIRROR_HOLDS}. The gaps of these holds are
+     * Moves the holds of a topic's partitions. The gaps of these holds are
      * ignored, because only {@link Skip} adds any.
      */
     record MoveHolds(TopicId topic, SortedMap<Integer, MirrorHold> holds) implements MirrorChange {}
 
-    /** A change that needs {@link Feature#MIRROR_OWNERSHIP}. */
-    sealed interface OwnershipChange extends MirrorChange {}
-
     /** Adds patterns as {@link Mirror.Selection#with} does. An included one also takes back the promoted topics that were deleted. Refused if that would leave out a topic that is mirrored. */
-    record Select(String mirror, List<String> included, List<String> excluded) implements OwnershipChange {}
+    record Select(String mirror, List<String> included, List<String> excluded) implements MirrorChange {}
 
     /** Gives a topic the settings of its source, unless it has been promoted meanwhile. */
-    record Configure(MetadataCommand.AlterTopic settings) implements OwnershipChange {}
+    record Configure(MetadataCommand.AlterTopic settings) implements MirrorChange {}
 }

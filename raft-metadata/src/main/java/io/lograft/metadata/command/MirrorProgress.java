@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * What a mirror needs to end its copying safely, either as planned (a promotion) or without its source (a failover). It
- * is kept in the metadata to survive a broker's crash. It is stored only if the cluster supports
- * {@link Feature#MIRROR_PROGRESS}.
+ * is kept in the metadata to survive a broker's crash.
  *
  * @param attempt the promotion or failover that has neither completed nor been undone
  * @param groupsAtRisk the groups that could skip records after a failover, each with the topics that it reads

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record Reassignment(
         List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond, MoveReason reason) {
-    /** Creates an operator's reassignment, which is the only kind below metadata version 6. */
+    /** Creates an operator's reassignment. */
     public Reassignment(List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond) {
         this(target, added, throttleBytesPerSecond, MoveReason.OPERATOR);
     }

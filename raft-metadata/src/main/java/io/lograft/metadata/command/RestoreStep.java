@@ -17,7 +17,7 @@ public sealed interface RestoreStep {
      * Recreates a deleted topic under its id, with the pointers that it has left.
      *
      * @param newName empty for the name that it had
-     * @param timeMs 0 before metadata version 6
+     * @param timeMs 0 in old logs
      * @param exchanges only in a command of 0.6.0 to 0.8.0: a topic that has the name now gets another one
      */
     record Undelete(TopicId id, long placementSeed, String newName, long timeMs, boolean exchanges)
@@ -53,8 +53,7 @@ public sealed interface RestoreStep {
     record Finish(OriginRecord origin) implements RestoreStep {}
 
     /**
-     * Adopts logs that a broker has on disk, although the restored metadata do not assign them there. Needs metadata
-     * version 7.
+     * Adopts logs that a broker has on disk, although the restored metadata do not assign them there.
      */
     record AdoptReplicas(BrokerId broker, DirectoryId directory, List<LostReplica> logs) implements RestoreStep {
         public AdoptReplicas {

@@ -59,7 +59,7 @@ public record TopicGrowth(
         return partition >= 0 && partition < offsetGaps.size() ? offsetGaps.get(partition) : OffsetGaps.NONE;
     }
 
-    /** Needs {@link Feature#OFFSET_JUMPS}. A partition skips its gap when its next leader epoch begins. */
+    /** A partition skips its gap when its next leader epoch begins. */
     public TopicGrowth withGaps(int partitionCount, IntFunction<OffsetGaps> ofPartition) {
         return new TopicGrowth(
                 wantedReplicaCount,
@@ -76,19 +76,16 @@ public record TopicGrowth(
         return partition < renamedEpochs.size() ? renamedEpochs.get(partition) : 0;
     }
 
-    /** Needs {@link Feature#RENAMED_EPOCHS}. */
     public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
         return new TopicGrowth(
                 wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs, resumedMs, incarnation, losslessEpoch);
     }
 
-    /** Any time but 0 needs {@link Feature#RESTORE_HOLDS}. */
     public TopicGrowth resumedAt(long timeMs) {
         return new TopicGrowth(
                 wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, timeMs, incarnation, losslessEpoch);
     }
 
-    /** Needs {@link Feature#TOPIC_INCARNATIONS}. */
     public TopicGrowth inNextIncarnation() {
         return new TopicGrowth(
                 wantedReplicaCount,
@@ -100,7 +97,6 @@ public record TopicGrowth(
                 losslessEpoch);
     }
 
-    /** Any epoch but 0 needs {@link Feature#LOSSLESS_EPOCHS}. */
     public TopicGrowth withLosslessEpoch(int epoch) {
         return new TopicGrowth(
                 wantedReplicaCount, partitionsAddedMs, offsetGaps, renamedEpochs, resumedMs, incarnation, epoch);

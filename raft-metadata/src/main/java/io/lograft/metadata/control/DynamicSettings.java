@@ -171,16 +171,7 @@ public final class DynamicSettings {
 
     /** Returns the feature that a change of this setting of a broker or group waits for at this version. */
     public static Optional<Feature> missingFeature(Setting<?> setting, int metadataVersion) {
-        return featureOf(setting).filter(feature -> !feature.isSupportedAt(metadataVersion));
-    }
-
-    private static Optional<Feature> featureOf(Setting<?> setting) {
-        if (setting.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED)) {
-            return Optional.of(Feature.PAUSED_SCHEMA_IDS);
-        }
-        return setting.equals(GroupSettingTable.EARLIEST_RESET)
-                ? Optional.of(Feature.EARLIEST_RESET)
-                : Optional.empty();
+        return AlterSettings.featureOf(setting.key()).filter(feature -> !feature.isSupportedAt(metadataVersion));
     }
 
     private static SortedMap<String, Setting<?>> changeable(SettingsOwner.Kind kind) {

@@ -82,8 +82,8 @@ public final class MetadataBackupRestorer {
     }
 
     /**
-     * Pauses deletions and schema ids, and begins an {@link EarliestResetPeriod}. All are dynamic settings, so they need no newer metadata
-     * version than those do. Voters of earlier builds store and remove them like all others, without knowing the keys.
+     * Pauses deletions and schema ids, and begins an {@link EarliestResetPeriod}. All are dynamic settings, which a
+     * restore sets at any metadata version.
      */
     private static MetadataRecord settingsAfterRestore(ClusterImage old, long wallMs) {
         SortedMap<String, String> settings = new TreeMap<>(old.settings(SettingsOwner.ALL_BROKERS));

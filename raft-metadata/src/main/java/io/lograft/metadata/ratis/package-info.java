@@ -1,7 +1,7 @@
 /**
  * The metadata quorum: the only package that uses Apache Ratis and RocksDB. Each voter starts a
  * {@link io.lograft.metadata.ratis.MetadataQuorum}, which is the entry point. The Raft log orders the commands of
- * {@code metadata.command}, and {@code metadata.control} decides them identically on every voter. The output is an
+ * {@code metadata.command}, and {@code LogEntryDecider} decides them identically on every voter. The output is an
  * immutable {@code ClusterImage}, and the records that produced it.
  *
  * <p>Files in {@code metadata.dir}: {@code meta.properties} (this voter's identity, and the initial voters),

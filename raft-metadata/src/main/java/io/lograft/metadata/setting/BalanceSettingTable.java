@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /**
  * Defines the settings for the controller's automatic replica moves, which replace lost replicas, relieve full disks
- * and balance load. The cluster metadata can store these settings from metadata version 6 on.
+ * and balance load.
  */
 public final class BalanceSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.BALANCE);
@@ -44,9 +44,4 @@ public final class BalanceSettingTable {
                     + " them. New records do not count. The broker lowers both rates while its commits are slow.");
 
     private BalanceSettingTable() {}
-
-    /** Returns true if this broker configuration key is one of the balancing settings. */
-    public static boolean has(String key) {
-        return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
-    }
 }

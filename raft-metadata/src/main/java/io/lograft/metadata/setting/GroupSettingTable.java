@@ -81,7 +81,6 @@ public final class GroupSettingTable {
     public static final Setting<Integer> CONSUMER_HEARTBEAT = ROWS.broker(
                     "group.consumer.heartbeat.interval.ms", intsFrom(1))
             .groupKey("consumer.heartbeat.interval.ms")
-            .newInMetadata()
             .byDefault(3_000)
             .described(
                     "How often a Kafka consumer with group.protocol=consumer sends a heartbeat. It sends at least three in a session timeout.");

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /**
  * Defines the {@code health.*} settings, by which the controller detects brokers and log directories that are stalled
- * or slow. They can be stored in the cluster metadata from metadata version 7 on.
+ * or slow.
  */
 public final class HealthSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.HEALTH);
@@ -39,9 +39,4 @@ public final class HealthSettingTable {
                     + " each relapse within an hour, up to 64 times this value. The controller's value applies.");
 
     private HealthSettingTable() {}
-
-    /** Returns true if {@code key} is the broker-level key of one of the health settings. */
-    public static boolean has(String key) {
-        return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
-    }
 }

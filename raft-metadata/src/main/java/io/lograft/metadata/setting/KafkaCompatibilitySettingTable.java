@@ -100,7 +100,7 @@ public final class KafkaCompatibilitySettingTable {
     private KafkaCompatibilitySettingTable() {}
 
     private static <T> SettingBuilder<T> ofKafkaTopics(String key, AllowedSettingValues<T> values) {
-        return ROWS.withoutBrokerKey(values).topicKey(key).newInMetadata();
+        return ROWS.withoutBrokerKey(values).topicKey(key);
     }
 
     private static AllowedSettingValues<String> replicaList() {

@@ -6,7 +6,7 @@ import static io.lograft.metadata.setting.AllowedSettingValues.text;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
 import java.time.Duration;
@@ -30,7 +30,6 @@ public final class NetworkSettingTable {
                             "broker, controller, or both with a comma between"))
             .byDefault("broker,controller")
             .changes(AT_START_AND_ANNOUNCED)
-            .newInMetadata()
             .described("If the value is controller, this node gets no replicas and only serves the metadata"
                     + " quorum. The other values make no difference, because metadata.voters decides which"
                     + " brokers vote.");
@@ -73,7 +72,6 @@ public final class NetworkSettingTable {
                             "[^,\\p{Cc}]{1,100}(,[^,\\p{Cc}]{1,100}){0,49}",
                             "a name for each kafka:// listener, in the same order, with commas between"))
             .changes(AT_START_AND_ANNOUNCED)
-            .newInMetadata()
             .described("The names of the kafka:// listeners. A client that connects to a listener gets the"
                     + " addresses of the other brokers' listeners with the same name. Without names, listeners"
                     + " match by their order.");
@@ -85,49 +83,49 @@ public final class NetworkSettingTable {
                     + " each core, but at most one for each 64 MiB of heap.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = ROWS.broker("max.connections", intsFrom(0))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many connections clients may have to the gRPC and Kafka listeners together. Connections of"
                     + " brokers and to the HTTP listener do not count. The default is one for each 64 KiB of heap. The"
                     + " broker lowers the value if it does not fit the limit on open files (ulimit -n).");
 
     public static final Setting<Integer> CONNECTIONS_PER_IP = ROWS.broker("max.connections.per.ip", intsFrom(0))
             .byDefault(Integer.MAX_VALUE)
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many connections the clients at one IP address may have.");
 
     public static final Setting<String> CONNECTIONS_PER_IP_OVERRIDES = ROWS.broker(
                     "max.connections.per.ip.overrides", text("HOST:COUNT, with commas between them"))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("Overrides max.connections.per.ip for single hosts. Names are resolved when the broker"
                     + " starts. A change at run time takes only IP addresses.");
 
     public static final Setting<Integer> PUBLISH_STREAMS_MAX = ROWS.broker(
                     "max.publish.streams.per.user", ints(1, 10_000_000))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many Publish and PublishBatch streams one user may have open at a broker."
                     + " The default is 256, plus 8 for each MiB of heap beyond 256 MiB.");
 
     public static final Setting<Integer> SUBSCRIBE_STREAMS_MAX = ROWS.broker(
                     "max.subscribe.streams.per.user", ints(1, 10_000_000))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many Subscribe and Work streams one user may have open at a broker."
                     + " The default is 256, plus 3 for each MiB of heap beyond 256 MiB.");
 
     public static final Setting<Integer> PUBLISH_CALLS_MAX = ROWS.broker(
                     "max.publish.calls.per.user", ints(1, 10_000_000))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many PublishOne, Transact and SettleOne calls one user may have open at a broker."
                     + " The default is 1,000, plus 4 for each MiB of heap beyond 256 MiB.");
 
     public static final Setting<Integer> FETCH_CALLS_MAX = ROWS.broker("max.fetch.calls.per.user", ints(1, 10_000_000))
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many FetchOne, LastSequences and ReceiveOne calls one user may have open at a broker."
                     + " The default is 64, plus 1 for each MiB of heap beyond 256 MiB.");
 
     public static final Setting<Integer> CONNECTION_RATE_MAX = ROWS.broker(
                     "max.connection.creation.rate", intsFrom(0).adjustedTo(1, Integer.MAX_VALUE))
             .byDefault(Integer.MAX_VALUE)
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many connections the Kafka listeners accept in a second. Further connections wait.");
 
     public static final Setting<Duration> CONNECTION_IDLE_MAX = ROWS.broker(

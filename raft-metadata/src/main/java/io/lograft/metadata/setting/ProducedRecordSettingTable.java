@@ -6,8 +6,6 @@ import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import io.lograft.record.RecordBatch;
@@ -47,7 +45,7 @@ public final class ProducedRecordSettingTable {
                     "max.decompressed.message.bytes", ints(1, DECOMPRESSED_RECORD_BYTES_LIMIT))
             .sameTopicKey()
             .byDefault(DECOMPRESSED_RECORD_BYTES_LIMIT)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("A producer's compressed batch is refused if one of its records is larger than this after"
                     + " decompression. Stored records are not affected. No batch may expand to more than 64 MiB.");
 
@@ -66,7 +64,7 @@ public final class ProducedRecordSettingTable {
             .sameTopicKey()
             .kafkaKey("log.message.timestamp.before.max.ms")
             .byDefault(Long.MAX_VALUE)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("With CreateTime, a record is refused if its timestamp is further behind the broker's clock than"
                     + " this.");
 
@@ -75,7 +73,7 @@ public final class ProducedRecordSettingTable {
             .sameTopicKey()
             .kafkaKey("log.message.timestamp.after.max.ms")
             .byDefault(3_600_000)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("With CreateTime, a record is refused if its timestamp is further ahead of the broker's clock"
                     + " than this.");
 
@@ -91,26 +89,26 @@ public final class ProducedRecordSettingTable {
     public static final Setting<Integer> GZIP_LEVEL = ROWS.broker("compression.gzip.level", ints(-1, 9))
             .sameTopicKey()
             .byDefault(-1)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("The level at which the leader compresses with gzip. -1 is the codec's default.");
 
     public static final Setting<Integer> LZ4_LEVEL = ROWS.broker("compression.lz4.level", ints(1, 17))
             .sameTopicKey()
             .byDefault(9)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("The level at which the leader compresses with lz4.");
 
     public static final Setting<Integer> ZSTD_LEVEL = ROWS.broker("compression.zstd.level", ints(-131_072, 22))
             .sameTopicKey()
             .byDefault(3)
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .described("The level at which the leader compresses with zstd.");
 
     public static final Setting<Duration> PRODUCER_EXPIRY = ROWS.broker(
                     "producer.id.expiration.ms",
                     millis(1, Long.MAX_VALUE).adjustedTo(1_000, Long.MAX_VALUE).orNoLimit())
             .byDefault(DAY_MS)
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("A partition forgets an idempotent producer that has not written to it for this long.");
 
     public static final Setting<Duration> PRODUCER_EXPIRY_MIN = ROWS.broker(

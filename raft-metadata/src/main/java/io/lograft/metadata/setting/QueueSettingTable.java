@@ -90,7 +90,6 @@ public final class QueueSettingTable {
 
     public static final Setting<Boolean> TAKES_DEAD_LETTERS = ROWS.withoutBrokerKey(flag())
             .topicKey("errors.deadletterqueue.group.enable")
-            .newInMetadata()
             .byDefault(false)
             .described("Whether queues may write their dead letters to this topic.");
 
@@ -134,11 +133,11 @@ public final class QueueSettingTable {
     private QueueSettingTable() {}
 
     private static <T> SettingBuilder<T> ofQueues(String key, AllowedSettingValues<T> values) {
-        return ROWS.withoutBrokerKey(values).groupKey(key).newInMetadata();
+        return ROWS.withoutBrokerKey(values).groupKey(key);
     }
 
     private static <T> SettingBuilder<T> ofQueuesAndBrokers(
             String key, String groupKey, AllowedSettingValues<T> values) {
-        return ROWS.broker(key, values).groupKey(groupKey).newInMetadata();
+        return ROWS.broker(key, values).groupKey(groupKey);
     }
 }

@@ -5,8 +5,7 @@ import static io.lograft.metadata.setting.AllowedSettingValues.matching;
 import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import java.time.Duration;
@@ -69,7 +68,7 @@ public final class RemoteStorageSettingTable {
     public static final Setting<Long> REMOTE_UPLOAD_RATE = ROWS.broker(
                     "remote.storage.upload.max.bytes.per.second",
                     longsFrom(1024).orNoLimit())
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How fast this broker uploads records. By default there is no limit.");
 
     public static final Setting<Integer> REMOTE_UPLOAD_CONCURRENCY = ROWS.broker(
@@ -82,7 +81,7 @@ public final class RemoteStorageSettingTable {
     public static final Setting<Long> REMOTE_DOWNLOAD_RATE = ROWS.broker(
                     "remote.log.manager.fetch.max.bytes.per.second",
                     longsFrom(1).orNoLimit())
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described(
                     "How fast this broker downloads records from remote storage, for all its readers together. Reads of"
                             + " local records do not wait. By default there is no limit.");
@@ -111,16 +110,14 @@ public final class RemoteStorageSettingTable {
 
     public static final Setting<Long> LOCAL_RETENTION_MS = ROWS.broker("log.local.retention.ms", longsFrom(-2))
             .topicKey("local.retention.ms")
-            .newInMetadata()
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .byDefault(-2)
             .described("An uploaded segment is deleted from the brokers when its newest record has this age. -1 means"
                     + " no limit, and -2 the value of retention.ms.");
 
     public static final Setting<Long> LOCAL_RETENTION_BYTES = ROWS.broker("log.local.retention.bytes", longsFrom(-2))
             .topicKey("local.retention.bytes")
-            .newInMetadata()
-            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
+            .changes(AT_RUN_TIME)
             .byDefault(-2)
             .described("A partition's oldest uploaded segments are deleted from the brokers as long as the remaining"
                     + " ones have at least this size. -1 means no limit, and -2 the value of retention.bytes.");
@@ -148,6 +145,6 @@ public final class RemoteStorageSettingTable {
     private RemoteStorageSettingTable() {}
 
     private static <T> SettingBuilder<T> ofRemoteTopics(String key, AllowedSettingValues<T> values) {
-        return ROWS.withoutBrokerKey(values).topicKey(key).newInMetadata();
+        return ROWS.withoutBrokerKey(values).topicKey(key);
     }
 }

@@ -8,7 +8,6 @@ import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
@@ -121,7 +120,7 @@ public final class RetentionSettingTable {
     public static final Setting<Long> CLEANER_BYTES_PER_SECOND = ROWS.broker(
                     "log.cleaner.io.max.bytes.per.second",
                     longsFrom(1).adjustedTo(1024, Long.MAX_VALUE).orNoLimit().floating())
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How many bytes compaction may read and write in a second. By default there is no limit.");
 
     public static final Setting<Duration> CLEANER_BACKOFF = ROWS.broker(

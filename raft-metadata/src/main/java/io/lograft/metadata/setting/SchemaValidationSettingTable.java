@@ -3,7 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
 
-/** The settings that say which schemas the records of a topic must have. They need metadata version 6. */
+/** The settings that say which schemas the records of a topic must have. */
 public final class SchemaValidationSettingTable {
     private static final String CONFLUENT_PACKAGE = "io.confluent.kafka.serializers.subject.";
 

@@ -13,8 +13,6 @@ import java.util.function.Function;
  * @param defaultText the default, in the normalized form that {@link #plain} returns; empty if there is no default, or
  *     if it is derived from other settings
  * @param change when a new value for a broker takes effect
- * @param isNewInMetadata true if storing the setting in the cluster metadata needs metadata version 5. This applies to
- *     the value of a topic or group, and to the value that a broker publishes for itself
  * @param description full sentences, for users
  */
 public record Setting<T>(
@@ -23,7 +21,7 @@ public record Setting<T>(
         AllowedSettingValues<T> values,
         Optional<String> defaultText,
         Change change,
-        boolean isNewInMetadata,
+
         String description) {
 
     /**
@@ -42,12 +40,8 @@ public record Setting<T>(
         AT_START_AND_ANNOUNCED,
         /** The broker reads it when it starts, and a value in the metadata overrides that. */
         AT_RUN_TIME,
-        /** Like {@link #AT_RUN_TIME}, but the override needs metadata version 5. */
-        AT_RUN_TIME_WITH_KAFKA_PARITY,
-        /** Like {@link #AT_RUN_TIME}, but the override needs metadata version 8. */
-        AT_RUN_TIME_FROM_VERSION_8,
         /**
-         * Like {@link #AT_RUN_TIME_FROM_VERSION_8}, but all brokers have the same value. So it cannot be changed for one
+         * Like {@link #AT_RUN_TIME}, but all brokers have the same value. So it cannot be changed for one
          * broker, and a new value in the files applies when every broker has it.
          */
         FOR_ALL_BROKERS,
@@ -154,7 +148,6 @@ public record Setting<T>(
                 new AllowedSettingValues.Converted<>(values, conversion),
                 defaultText,
                 change,
-                isNewInMetadata,
                 description);
     }
 

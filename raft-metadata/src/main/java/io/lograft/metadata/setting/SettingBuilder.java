@@ -15,7 +15,6 @@ final class SettingBuilder<T> {
     private String hoursKey = "";
     private Optional<String> defaultText = Optional.empty();
     private Setting.Change change = Setting.Change.AT_START;
-    private boolean isNewInMetadata;
 
     SettingBuilder(List<Setting<?>> table, SettingSection section, String brokerKey, AllowedSettingValues<T> values) {
         this.table = table;
@@ -60,11 +59,6 @@ final class SettingBuilder<T> {
         return this;
     }
 
-    SettingBuilder<T> newInMetadata() {
-        isNewInMetadata = true;
-        return this;
-    }
-
     /** Adds the row to the table. */
     Setting<T> described(String description) {
         Setting<T> setting = new Setting<>(
@@ -73,7 +67,6 @@ final class SettingBuilder<T> {
                 values,
                 defaultText,
                 change,
-                isNewInMetadata,
                 description);
         table.add(setting);
         return setting;

@@ -5,7 +5,6 @@ import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
-import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_FROM_VERSION_8;
 
 /** The settings of log directories and segment files. */
 public final class StorageSettingTable {
@@ -41,12 +40,12 @@ public final class StorageSettingTable {
                     "replica.alter.log.dirs.io.max.bytes.per.second",
                     longsFrom(1).orNoLimit())
             .byDefault(100 << 20)
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How fast \"lograft partition move-dir\" copies a replica to another log directory.");
 
     public static final Setting<Long> SCRUB_BYTES_PER_SECOND = ROWS.broker("log.scrub.bytes.per.second", longsFrom(0))
             .byDefault(4 << 20)
-            .changes(AT_RUN_TIME_FROM_VERSION_8)
+            .changes(AT_RUN_TIME)
             .described("How fast the scrub reads each log directory to find damage. 0 means the default.");
 
     public static final Setting<Long> SCRUB_INTERVAL_MS = ROWS.broker("log.scrub.interval.ms", longsFrom(1000))

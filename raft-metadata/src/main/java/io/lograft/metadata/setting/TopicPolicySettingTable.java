@@ -6,8 +6,7 @@ import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 /**
- * Defines the {@code topic.policy.*} settings, which restrict the topics that clients may create or change. The cluster
- * metadata can store these settings from metadata version 7 on.
+ * Defines the {@code topic.policy.*} settings, which restrict the topics that clients may create or change.
  *
  * <p>Some values are regular expressions or lists of rules, which are parsed by the broker that receives a client's
  * request. The metadata quorum stores them as unparsed text, so that its decisions do not depend on a parsing library.
@@ -61,10 +60,5 @@ public final class TopicPolicySettingTable {
     /** Returns true if this is the broker-level key of a topic policy setting. */
     public static boolean has(String key) {
         return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
-    }
-
-    /** Returns true for the key of {@link #RESERVE_DELETED_PATTERN}, which the metadata store from version 8 on. */
-    public static boolean isReservation(String key) {
-        return RESERVE_DELETED_PATTERN.key().equals(key);
     }
 }

@@ -17,20 +17,17 @@ public final class TopicSettingTable {
     public static final Setting<Boolean> DELETES_TOPICS = ROWS.broker("delete.topic.enable", flag())
             .byDefault(true)
             .changes(AT_START_AND_ANNOUNCED)
-            .newInMetadata()
             .described("If false on any broker, no topic can be deleted.");
 
     public static final Setting<Boolean> READ_ONLY = ROWS.withoutBrokerKey(flag())
             .topicKey("read.only")
             .byDefault(false)
-            .newInMetadata()
             .described("If true, producers are refused. \"lograft mirror promote\" sets it in the cluster that it"
                     + " copies from.");
 
     public static final Setting<Boolean> UNCONFIRMED_CHANGELOG = ROWS.withoutBrokerKey(flag())
             .topicKey("changelog.unconfirmed")
             .byDefault(false)
-            .newInMetadata()
             .described("If true, the Kafka Streams application with this changelog cannot join its group. A failover"
                     + " or a cluster's restore sets it, and \"lograft group release\" removes it.");
 

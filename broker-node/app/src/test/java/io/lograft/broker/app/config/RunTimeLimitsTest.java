@@ -24,8 +24,6 @@ import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.SettingValue;
 import java.util.ArrayList;
@@ -68,9 +66,21 @@ final class RunTimeLimitsTest {
     }
 
     static Stream<String> limitKeys() {
-        return SettingTable.all().stream()
-                .filter(setting -> setting.change() == Setting.Change.AT_RUN_TIME_FROM_VERSION_8)
-                .map(Setting::key);
+        return Stream.of(
+                "log.cleaner.io.max.bytes.per.second",
+                "log.scrub.bytes.per.second",
+                "max.connection.creation.rate",
+                "max.connections",
+                "max.connections.per.ip",
+                "max.connections.per.ip.overrides",
+                "max.fetch.calls.per.user",
+                "max.publish.calls.per.user",
+                "max.publish.streams.per.user",
+                "max.subscribe.streams.per.user",
+                "producer.id.expiration.ms",
+                "remote.log.manager.fetch.max.bytes.per.second",
+                "remote.storage.upload.max.bytes.per.second",
+                "replica.alter.log.dirs.io.max.bytes.per.second");
     }
 
     @ParameterizedTest

@@ -97,7 +97,7 @@ final class SettingsReference {
         Setting.Keys keys = setting.keys();
         String change = switch (setting.change()) {
             case AT_START, AT_START_AND_ANNOUNCED -> "";
-            case AT_RUN_TIME, AT_RUN_TIME_WITH_KAFKA_PARITY, AT_RUN_TIME_FROM_VERSION_8 -> " (at run time)";
+            case AT_RUN_TIME -> " (at run time)";
             case FOR_ALL_BROKERS -> " (at run time, for all brokers)";
             case ONLY_AT_RUN_TIME -> " (at run time only)";
         };

@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class SettingsReferenceTest {
                 .filter(key -> key.contains("."))
                 // Kafka's brokers have keys of the same names as some of these.
                 .filter(key -> !SettingTable.ofTopics().containsKey(key)
-                        || !SettingTable.ofTopics().get(key).isNewInMetadata())
+                        || SettingTable.ofTopics().get(key).section() != SettingSection.COMPATIBILITY)
                 .distinct()
                 .map(key -> '"' + key + '"')
                 .toList();
