@@ -243,7 +243,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.ReportDirectories report -> true;
             case MetadataCommand.AssignDirectories assign -> true;
             case MetadataCommand.AllocateProducerIds allocate -> true;
-            case MetadataCommand.ElectPreferredLeaders elect -> true;
+            case MetadataCommand.ElectPreferredLeaders elect -> false;
             case MetadataCommand.FormCluster form -> false;
             case MetadataCommand.RegisterBroker register -> false;
             case MetadataCommand.UnfenceBroker unfence -> false;

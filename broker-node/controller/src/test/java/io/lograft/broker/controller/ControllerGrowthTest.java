@@ -20,8 +20,10 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.PreferredLeaderElector;
 import io.lograft.metadata.control.SickBrokerDetectionSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -123,7 +125,10 @@ final class ControllerGrowthTest {
         liveness.streamBroke(gone, nowMs, new ArrayList<>());
         start(FuzzedMetadata.OTHER);
         joinIsr(LASTING);
-        submit(new MetadataCommand.ElectPreferredLeaders(10));
+        PreferredLeaderElector.misplaced(metadata.image())
+                .values()
+                .forEach(partitions ->
+                        submit(new MetadataCommand.ElectLeaders(partitions, PartitionElectionKind.PREFERRED)));
     }
 
     private void start(BrokerId id) {
