@@ -35,9 +35,7 @@ final class HarmfulUpgradeCheck {
 
     /** Throws {@link CliFailure} with the cure. */
     void check() throws IOException {
-        if (stored.metadataVersion() == COMMON_NAMES_VERSION) {
-            checkUserNames();
-        }
+        checkUserNames();
         if (stored.metadataVersion() < MIRRORED_QUEUES_VERSION) {
             checkQueues();
         }
@@ -62,8 +60,10 @@ final class HarmfulUpgradeCheck {
         }
     }
 
-    private void checkUserNames() throws IOException {
-        Optional<X509Certificate> authority = customAuthorityWithoutRules();
+    /** This part also applies to a restored backup, whose mirrors the operator can pause before the cluster resumes. */
+    void checkUserNames() throws IOException {
+        Optional<X509Certificate> authority =
+                stored.metadataVersion() == COMMON_NAMES_VERSION ? customAuthorityWithoutRules() : Optional.empty();
         if (authority.isPresent()) {
             throw new CliFailure(
                     ErrorCode.UNSAFE_CHANGE.name(),

@@ -130,6 +130,7 @@ public final class MetadataQuorumRestorer {
                                 + " use another broker, or a backup with \"lograft metadata restore\""));
         MetadataBackup source = chosen.backup();
         ClusterImage image = source.image();
+        new HarmfulUpgradeCheck(config, image).checkUserNames();
         if (!request.isDryRun()) {
             checkSafe(source);
         }
