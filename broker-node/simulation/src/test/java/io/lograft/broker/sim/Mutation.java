@@ -19,7 +19,7 @@ public enum Mutation {
     /** What fsync is called for stays in the page cache. */
     FSYNC_SKIPPED(Invariant.P3, 150),
     /** New names of files are not made durable. */
-    DIRECTORY_SYNC_SKIPPED(Invariant.P3, 10),
+    DIRECTORY_SYNC_SKIPPED(Invariant.P3, 60),
     /** After a power cut a broker takes its logs for cleanly closed. */
     RECOVERY_SKIPPED(Invariant.P3, 20),
     /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
@@ -54,9 +54,9 @@ public enum Mutation {
     /** A leader takes a member that it has proposed out for gone before that is confirmed. */
     LEAVERS_NOT_COUNTED(Invariant.R8, 60),
     /** A leader does not count a member that it has proposed in before that is confirmed. */
-    JOINERS_NOT_COUNTED(Invariant.R8, 100),
+    JOINERS_NOT_COUNTED(Invariant.P1, 100),
     /** A leader commits with whatever in-sync set there is. */
-    MINIMUM_IGNORED(Invariant.R8, 20),
+    MINIMUM_IGNORED(Invariant.P2, 20),
     /** A log says commit at once when the topic does, whatever is not flushed yet. */
     COMMIT_SAID_TOO_EARLY(Invariant.P1, 600),
     /** A leader takes every batch for new. */
