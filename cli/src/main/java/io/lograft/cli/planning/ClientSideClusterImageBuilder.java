@@ -8,6 +8,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.Retirement;
@@ -53,7 +54,7 @@ final class ClientSideClusterImageBuilder {
         for (TopicDescription topic : topics) {
             // A reassignment names its topic, so the ids need only differ.
             TopicId id = new TopicId(1, records.size());
-            records.add(new MetadataRecord.TopicRecord(
+            records.add(MetadataRecord.TopicRecord.neverRestored(
                     id, topic.name(), 1, FlushMode.COMMIT, new TreeMap<>(), topic.isInternal()));
             topic.partitions().forEach(partition -> records.add(partition(id, partition)));
         }
@@ -94,7 +95,7 @@ final class ClientSideClusterImageBuilder {
     }
 
     private static MetadataRecord partition(TopicId topic, TopicDescription.Partition partition) {
-        return new MetadataRecord.PartitionRecord(
+        return MetadataRecord.PartitionRecord.unpinned(
                 new PartitionId(topic, partition.number()),
                 ids(partition.replicas()).stream()
                         .map(broker -> new ReplicaAssignment(broker, DIRECTORY))
@@ -111,7 +112,8 @@ final class ClientSideClusterImageBuilder {
                         .map(move -> new Reassignment(
                                 ids(move.targetReplicas()),
                                 ids(move.joiningReplicas()),
-                                move.throttleBytesPerSecond())));
+                                move.throttleBytesPerSecond(),
+                                MoveReason.OPERATOR)));
     }
 
     private static List<BrokerId> ids(List<Integer> numbers) {

@@ -38,7 +38,7 @@ class HarmfulUpgradeCheckTest {
             throws ConfigException {
         Mirror mirror = new Mirror(
                 "east",
-                new Mirror.Source("east:9092", "", "source"),
+                new Mirror.Source("east:9092", "", "source", ""),
                 new Mirror.Selection(List.of(".*"), List.of(), List.of()),
                 0,
                 false,

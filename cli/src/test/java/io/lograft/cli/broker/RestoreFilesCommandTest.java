@@ -15,6 +15,7 @@ import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,18 +54,26 @@ final class RestoreFilesCommandTest {
     }
 
     private Path directory(String name, OffsetGaps gaps, int restoreNumber) throws IOException {
-        var topic = new MetadataRecord.TopicRecord(
+        var topic = MetadataRecord.TopicRecord.neverRestored(
                 new TopicId(1, 2), "orders", 1, FlushMode.QUORUM, new TreeMap<>(), false);
         TopicGrowth growth = TopicGrowth.NONE.withGaps(1, partition -> gaps);
         ClusterImage image = ClusterImage.empty()
                 .apply(
                         1,
                         List.of(
-                                new MetadataRecord.ClusterRecord("cluster", Feature.COPY_RESTORES.version()),
+                                new MetadataRecord.ClusterRecord(
+                                        "cluster", Feature.COPY_RESTORES.version(), false, false),
                                 new MetadataRecord.CopyRestoreRecord(
                                         restoreNumber, 0, 0, restoreNumber, restoreNumber, 0, 0),
                                 new MetadataRecord.DeletedTopicRecord(
-                                        topic.with(topic.configs(), growth), 1, 3, 0, false, 2)));
+                                        topic.with(topic.configs(), growth),
+                                        1,
+                                        3,
+                                        0,
+                                        false,
+                                        2,
+                                        BigInteger.ZERO,
+                                        false)));
         Path directory = Files.createDirectory(parent.resolve(name));
         Files.writeString(directory.resolve("meta.properties"), "broker.epoch=1\n");
         Files.write(directory.resolve(MetadataCopyFile.NAME), new MetadataBackup(image, 0).toBytes());

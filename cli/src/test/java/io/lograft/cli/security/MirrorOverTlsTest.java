@@ -87,7 +87,7 @@ final class MirrorOverTlsTest {
     }
 
     private Throwable connect(String lines) {
-        Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "client.properties", "");
+        Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "client.properties", "", "");
         return catchThrowable(() -> {
             Files.writeString(files.resolve(source.configFile()), "security.protocol=ssl\n" + lines);
             try (KafkaMirrorSourceClient cluster = new KafkaMirrorSourceClient(

@@ -21,11 +21,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
      *     returns with an older epoch is a stale copy
      * @param isRemoved it is no longer configured, so its replicas get other directories
      */
-    public record Offline(DirectoryId id, long lastUnfencedEpoch, boolean isRemoved) {
-        public Offline(DirectoryId id, long lastUnfencedEpoch) {
-            this(id, lastUnfencedEpoch, false);
-        }
-    }
+    public record Offline(DirectoryId id, long lastUnfencedEpoch, boolean isRemoved) {}
 
     /** Each replaced disk leaves an entry, so only the newest are kept. An older directory returns as an outdated copy. */
     private static final int REMOVED_MAX = 32;
@@ -118,7 +114,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
         for (DirectoryId id : usable) {
             boolean isKnown = gone.stream().anyMatch(known -> known.id().equals(id));
             if (failed.contains(id) && !isKnown) {
-                gone.add(new Offline(id, lastUnfencedEpoch));
+                gone.add(new Offline(id, lastUnfencedEpoch, false));
             }
         }
         return new BrokerDirectories(left, nowFull, gone);

@@ -27,10 +27,4 @@ public record IsrProposal(
     public IsrProposal {
         members = List.copyOf(members);
     }
-
-    /** Creates a proposal for a partition whose members fsync every record before it is committed. */
-    public IsrProposal(
-            PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
-        this(partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT, EpochGap.NONE);
-    }
 }

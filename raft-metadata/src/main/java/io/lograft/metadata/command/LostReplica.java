@@ -30,13 +30,14 @@ public record LostReplica(
     public record Missing(boolean isOldCopy, boolean hadTail) {}
 
     /** Creates the report of a log that is where the metadata says, or that will not return. */
-    public LostReplica(PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
-        this(partition, cause, lastRecordEpoch, logEndOffset, Optional.empty(), Optional.empty());
+    public static LostReplica withoutMissingLog(
+            PartitionId partition, Cause cause, int lastRecordEpoch, long logEndOffset) {
+        return new LostReplica(partition, cause, lastRecordEpoch, logEndOffset, Optional.empty(), Optional.empty());
     }
 
     /** Returns this report as the metadata keeps it. */
     public ReplicaReport from(BrokerId broker) {
-        return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset);
+        return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset, Optional.empty());
     }
 
     /**
@@ -63,7 +64,7 @@ public record LostReplica(
 
     /** Returns a copy for a replica that is known to have lost records. */
     public LostReplica asLostByDisk() {
-        return new LostReplica(partition, Cause.DISK, lastRecordEpoch, logEndOffset);
+        return LostReplica.withoutMissingLog(partition, Cause.DISK, lastRecordEpoch, logEndOffset);
     }
 
     /** Why the replica may lack records that it acknowledged, the most serious cause first. */

@@ -36,12 +36,7 @@ public sealed interface MetadataCommand {
     record FormCluster(String clusterId, int metadataVersion) implements MetadataCommand {}
 
     /** Raises the cluster's {@link MetadataVersion}, which can never be lowered. */
-    record RaiseMetadataVersion(int version, boolean isNewCluster) implements MetadataCommand {
-        /** An operator's upgrade. */
-        public RaiseMetadataVersion(int version) {
-            this(version, false);
-        }
-    }
+    record RaiseMetadataVersion(int version, boolean isNewCluster) implements MetadataCommand {}
 
     /** Removes the registration of a broker that is gone for good; refused while it is live or has replicas. */
     record ForgetBroker(BrokerRef broker) implements MetadataCommand {}
@@ -75,17 +70,6 @@ public sealed interface MetadataCommand {
             implements MetadataCommand {
         public RegisterBroker {
             directories = directories.stream().sorted().distinct().toList();
-        }
-
-        /** Registers a broker whose configured directories are all usable. */
-        public RegisterBroker(
-                BrokerId id,
-                UUID incarnation,
-                String clusterId,
-                BrokerAddress address,
-                List<DirectoryId> directories,
-                boolean replaceLive) {
-            this(id, incarnation, clusterId, address, directories, true, replaceLive);
         }
     }
 
@@ -135,8 +119,8 @@ public sealed interface MetadataCommand {
      */
     record DrainBroker(BrokerRef broker, boolean onlyIfSafe) implements MetadataCommand {
         /** Drains a broker unconditionally, for its shutdown. */
-        public DrainBroker(BrokerRef broker) {
-            this(broker, false);
+        public static DrainBroker forShutdown(BrokerRef broker) {
+            return new DrainBroker(broker, false);
         }
     }
 
@@ -170,29 +154,6 @@ public sealed interface MetadataCommand {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }
 
-        public CreateTopic(
-                TopicId id,
-                String name,
-                int partitionCount,
-                int replicationFactor,
-                SortedMap<String, String> configs,
-                TopicDefaults defaults,
-                long placementSeed,
-                boolean internal,
-                boolean validateOnly) {
-            this(
-                    id,
-                    name,
-                    partitionCount,
-                    replicationFactor,
-                    configs,
-                    defaults,
-                    placementSeed,
-                    internal,
-                    validateOnly,
-                    false);
-        }
-
         public CreateTopic automatic() {
             return new CreateTopic(
                     id,
@@ -224,9 +185,6 @@ public sealed interface MetadataCommand {
      * @param timeMs set by the controller; 0 in old logs
      */
     record AddPartitions(String name, int partitionCount, long placementSeed, long timeMs) implements MetadataCommand {
-        public AddPartitions(String name, int partitionCount, long placementSeed) {
-            this(name, partitionCount, placementSeed, 0);
-        }
 
         public AddPartitions withTime(long wallMs) {
             return new AddPartitions(name, partitionCount, placementSeed, wallMs);

@@ -40,10 +40,6 @@ public sealed interface MetadataRecord {
      */
     record ClusterRecord(String clusterId, int metadataVersion, boolean healsByDefault, boolean isQuorumByDefault)
             implements MetadataRecord {
-        /** A cluster that was founded before clusters could heal, or does not have that version yet. */
-        public ClusterRecord(String clusterId, int metadataVersion) {
-            this(clusterId, metadataVersion, false, false);
-        }
 
         @Override
         public String key() {
@@ -85,43 +81,6 @@ public sealed interface MetadataRecord {
             implements MetadataRecord {
         public BrokerRecord {
             kafkaAddresses = List.copyOf(kafkaAddresses);
-        }
-
-        /** Creates a registration without healing state. */
-        public BrokerRecord(
-                BrokerId id,
-                long epoch,
-                UUID incarnation,
-                BrokerAddress address,
-                BrokerDirectories directories,
-                boolean fenced,
-                boolean draining,
-                long lastUnfencedEpoch,
-                List<BrokerAddress> kafkaAddresses) {
-            this(
-                    id,
-                    epoch,
-                    incarnation,
-                    address,
-                    directories,
-                    fenced,
-                    draining,
-                    lastUnfencedEpoch,
-                    kafkaAddresses,
-                    HealingState.NONE);
-        }
-
-        /** Creates a registration without Kafka listeners or healing state. */
-        public BrokerRecord(
-                BrokerId id,
-                long epoch,
-                UUID incarnation,
-                BrokerAddress address,
-                BrokerDirectories directories,
-                boolean fenced,
-                boolean draining,
-                long lastUnfencedEpoch) {
-            this(id, epoch, incarnation, address, directories, fenced, draining, lastUnfencedEpoch, List.of());
         }
 
         @Override
@@ -183,27 +142,16 @@ public sealed interface MetadataRecord {
             int restoredEpoch,
             long restoredMs)
             implements MetadataRecord {
-        /** A topic that was never restored. */
-        public TopicRecord(
-                TopicId id,
-                String name,
-                int minInsyncReplicas,
-                FlushMode flushMode,
-                SortedMap<String, String> configs,
-                boolean internal,
-                TopicGrowth growth) {
-            this(id, name, minInsyncReplicas, flushMode, configs, internal, growth, 0, 0);
-        }
 
         /** Creates the record of a topic that was never restored and has no {@link TopicGrowth}. */
-        public TopicRecord(
+        public static TopicRecord neverRestored(
                 TopicId id,
                 String name,
                 int minInsyncReplicas,
                 FlushMode flushMode,
                 SortedMap<String, String> configs,
                 boolean internal) {
-            this(id, name, minInsyncReplicas, flushMode, configs, internal, TopicGrowth.NONE);
+            return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal, TopicGrowth.NONE, 0, 0);
         }
 
         public TopicRecord {
@@ -273,7 +221,7 @@ public sealed interface MetadataRecord {
         }
 
         /** A partition that is not pinned, and has the commit mode COMMIT. */
-        public PartitionRecord(
+        public static PartitionRecord unpinned(
                 PartitionId id,
                 List<ReplicaAssignment> replicas,
                 List<BrokerId> isr,
@@ -284,7 +232,7 @@ public sealed interface MetadataRecord {
                 int partitionEpoch,
                 int lastUncleanEpoch,
                 Optional<Reassignment> reassignment) {
-            this(
+            return new PartitionRecord(
                     id,
                     replicas,
                     isr,
@@ -470,16 +418,6 @@ public sealed interface MetadataRecord {
             BigInteger uploadedTails,
             boolean wasNameReused)
             implements MetadataRecord {
-        /** Creates a record in which no partition is known to be fully uploaded. */
-        public DeletedTopicRecord(
-                TopicRecord topic,
-                int partitionCount,
-                int replicationFactor,
-                long deletedMs,
-                boolean isPurging,
-                int nextEpoch) {
-            this(topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, BigInteger.ZERO, false);
-        }
 
         public boolean hasTail(int partition) {
             return uploadedTails.testBit(partition);

@@ -27,11 +27,7 @@ public record Mirror(
      * @param clusterId the id that it had when the mirror was created
      * @param registryUrl of its schema registry, several with commas between; empty if no schemas are copied
      */
-    public record Source(String address, String configFile, String clusterId, String registryUrl) {
-        public Source(String address, String configFile, String clusterId) {
-            this(address, configFile, clusterId, "");
-        }
-    }
+    public record Source(String address, String configFile, String clusterId, String registryUrl) {}
 
     /** Regular expressions for whole names. An empty list of topics or groups selects all. */
     public record Selection(List<String> topics, List<String> excludedTopics, List<String> groups) {

@@ -100,14 +100,6 @@ public sealed interface MirrorChange {
             long wallMs,
             int promotedCount)
             implements MirrorChange {
-        public CopyAccess(
-                String mirror,
-                FollowedAccess.Scope scope,
-                MetadataCommand.AlterAccess change,
-                List<Long> seen,
-                List<Long> gone) {
-            this(mirror, scope, change, seen, gone, 0, 0);
-        }
 
         public CopyAccess plannedAt(long timeMs, int promoted) {
             return new CopyAccess(mirror, scope, change, seen, gone, timeMs, promoted);

@@ -39,14 +39,6 @@ public record MirrorProgress(
         lostWrites = List.copyOf(lostWrites);
     }
 
-    public MirrorProgress(
-            String mirror,
-            Optional<Attempt> attempt,
-            SortedMap<String, List<String>> groupsAtRisk,
-            FollowedAccess access) {
-        this(mirror, attempt, groupsAtRisk, access, new TreeSet<>(), List.of());
-    }
-
     /**
      * An ACL that allowed writing and was removed, or that denies it and was added. Nobody writes to a copy, so the loss
      * would show only after the promotion.
@@ -78,7 +70,8 @@ public record MirrorProgress(
 
     /** The progress of a mirror that has stored none. */
     public static MirrorProgress none(String mirror) {
-        return new MirrorProgress(mirror, Optional.empty(), new TreeMap<>(), FollowedAccess.NONE);
+        return new MirrorProgress(
+                mirror, Optional.empty(), new TreeMap<>(), FollowedAccess.NONE, new TreeSet<>(), List.of());
     }
 
     public long attemptId() {

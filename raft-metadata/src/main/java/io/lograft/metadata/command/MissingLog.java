@@ -28,6 +28,6 @@ public record MissingLog(
 
     /** Returns what is known of the log itself. */
     ReplicaReport asReportOf(BrokerId broker) {
-        return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset);
+        return new ReplicaReport(broker, cause, lastRecordEpoch, logEndOffset, Optional.empty());
     }
 }

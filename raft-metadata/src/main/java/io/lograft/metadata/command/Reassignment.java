@@ -14,10 +14,6 @@ import java.util.List;
  */
 public record Reassignment(
         List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond, MoveReason reason) {
-    /** Creates an operator's reassignment. */
-    public Reassignment(List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond) {
-        this(target, added, throttleBytesPerSecond, MoveReason.OPERATOR);
-    }
 
     public Reassignment {
         target = List.copyOf(target);

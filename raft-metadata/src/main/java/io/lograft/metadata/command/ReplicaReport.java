@@ -31,11 +31,6 @@ public record ReplicaReport(
     private static final Comparator<ReplicaReport> GREATEST_END =
             Comparator.comparingLong(ReplicaReport::logEndOffset).thenComparing(MOST_RECORDS);
 
-    /** Creates the report of a replica whose log is not missing. */
-    public ReplicaReport(BrokerId broker, LostReplica.Cause cause, int lastRecordEpoch, long logEndOffset) {
-        this(broker, cause, lastRecordEpoch, logEndOffset, Optional.empty());
-    }
-
     /** Returns true if the replica is lost only until its own log returns. */
     public boolean isMissing() {
         return missing.isPresent();
@@ -83,7 +78,7 @@ public record ReplicaReport(
     private ReplicaReport merged(ReplicaReport later) {
         LostReplica.Cause worst = cause.orWorse(later.cause);
         ReplicaReport end = worst != LostReplica.Cause.DISK && later.isLongerThan(this) ? this : later;
-        return new ReplicaReport(broker, worst, end.lastRecordEpoch, end.logEndOffset);
+        return new ReplicaReport(broker, worst, end.lastRecordEpoch, end.logEndOffset, Optional.empty());
     }
 
     /** Compares the logs as {@link #longest} does. */

@@ -21,15 +21,7 @@ public sealed interface RestoreStep {
      * @param exchanges only in a command of 0.6.0 to 0.8.0: a topic that has the name now gets another one
      */
     record Undelete(TopicId id, long placementSeed, String newName, long timeMs, boolean exchanges)
-            implements RestoreStep {
-        public Undelete(TopicId id, long placementSeed, String newName, long timeMs) {
-            this(id, placementSeed, newName, timeMs, false);
-        }
-
-        public Undelete(TopicId id, long placementSeed) {
-            this(id, placementSeed, "", 0);
-        }
-    }
+            implements RestoreStep {}
 
     /**
      * Binds an empty cluster to the one that it is restored from.

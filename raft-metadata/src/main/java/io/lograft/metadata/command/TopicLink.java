@@ -38,12 +38,6 @@ public record TopicLink(
         holds = Collections.unmodifiableSortedMap(new TreeMap<>(holds));
     }
 
-    /** Creates a link that has stored no hold. */
-    public TopicLink(
-            TopicId topic, String mirror, Origin origin, State state, List<Long> endOffsets, Findings findings) {
-        this(topic, mirror, origin, state, endOffsets, findings, new TreeMap<>());
-    }
-
     /**
      * Where the records come from.
      *
@@ -111,7 +105,7 @@ public record TopicLink(
 
     /** The link of a topic that begins to be mirrored. */
     public static TopicLink of(TopicId topic, String mirror, Origin origin) {
-        return new TopicLink(topic, mirror, origin, State.MIRRORING, List.of(), Findings.NONE);
+        return new TopicLink(topic, mirror, origin, State.MIRRORING, List.of(), Findings.NONE, new TreeMap<>());
     }
 
     public boolean isReadOnly() {
@@ -149,6 +143,6 @@ public record TopicLink(
 
     /** The holds end with the mirror, because only its task would release them. */
     public TopicLink withoutMirror() {
-        return new TopicLink(topic, "", origin, state, endOffsets, findings);
+        return new TopicLink(topic, "", origin, state, endOffsets, findings, new TreeMap<>());
     }
 }

@@ -16,11 +16,6 @@ public record ConfiguredTopicDefaults(TopicDefaults inFile, boolean hasFlushMode
     /** Those of a configuration without these keys. */
     public static final ConfiguredTopicDefaults STANDARD = new ConfiguredTopicDefaults(TopicDefaults.STANDARD, false);
 
-    /** Creates the defaults of a configuration that sets all these values. */
-    public ConfiguredTopicDefaults(TopicDefaults inFile) {
-        this(inFile, true);
-    }
-
     /** Returns the flush mode that the configuration means in this cluster. */
     public FlushMode fileFlushMode(ClusterImage image) {
         return hasFlushMode ? inFile.flushMode() : image.defaultFlushMode();

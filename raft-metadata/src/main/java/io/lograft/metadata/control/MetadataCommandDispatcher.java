@@ -145,7 +145,7 @@ public final class MetadataCommandDispatcher {
         }
         if (image.clusterId().isEmpty()) {
             return new MetadataCommandResult(
-                    List.of(new ClusterRecord(command.clusterId(), command.metadataVersion())),
+                    List.of(new ClusterRecord(command.clusterId(), command.metadataVersion(), false, false)),
                     MetadataCommandReply.OK);
         }
         return image.clusterId().equals(command.clusterId())

@@ -49,7 +49,7 @@ final class MissingRecordsHandler {
         BrokerId leader = new BrokerId(partition.leader());
         PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
         if (partition.countsInElections(report.follower().id())) {
-            draft.markLost(leader, new LostReplica(report.partition(), LostReplica.Cause.DISK, -1, 0));
+            draft.markLost(leader, LostReplica.withoutMissingLog(report.partition(), LostReplica.Cause.DISK, -1, 0));
             new LeaderAndIsrSelector(image).reconcile(draft);
         } else if (draft.unconfirmedWinner().isPresent()) {
             return MetadataCommandResult.refused(

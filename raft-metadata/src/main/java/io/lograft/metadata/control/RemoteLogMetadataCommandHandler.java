@@ -14,6 +14,7 @@ import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +103,9 @@ final class RemoteLogMetadataCommandHandler {
                         topic.replicationFactor(),
                         0,
                         false,
-                        RestoreMetadataCommandHandler.nextEpoch(topic)))
+                        RestoreMetadataCommandHandler.nextEpoch(topic),
+                        BigInteger.ZERO,
+                        false))
                 : Optional.empty();
     }
 

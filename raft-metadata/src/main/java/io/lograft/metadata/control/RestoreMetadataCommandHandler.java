@@ -20,6 +20,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -200,7 +201,7 @@ public final class RestoreMetadataCommandHandler {
      * has one, with records that the restore has discarded.
      */
     private static PartitionRecord withoutDirectories(PartitionRecord restored) {
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 restored.id(),
                 restored.replicas().stream()
                         .map(replica -> new ReplicaAssignment(replica.broker(), DirectoryId.UNASSIGNED))
@@ -226,7 +227,8 @@ public final class RestoreMetadataCommandHandler {
         own.putAll(DurabilityDefaults.toKeep(topic, DurabilityDefaults.of(image)));
         MetadataCommandResult created = TopicMetadataCommandHandler.create(
                 image,
-                new MetadataCommand.CreateTopic(topic.id(), name, 0, 0, own, asBefore, placementSeed, false, false));
+                new MetadataCommand.CreateTopic(
+                        topic.id(), name, 0, 0, own, asBefore, placementSeed, false, false, false));
         List<MetadataRecord> records = new ArrayList<>();
         for (MetadataRecord record : created.records()) {
             records.add(
@@ -267,7 +269,14 @@ public final class RestoreMetadataCommandHandler {
     public static DeletedTopicRecord asDeletedTopic(TopicImage topic) {
         int replicaCount = Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
         return new DeletedTopicRecord(
-                topic.toRecord(), topic.partitions().size(), replicaCount, 0, false, nextEpoch(topic));
+                topic.toRecord(),
+                topic.partitions().size(),
+                replicaCount,
+                0,
+                false,
+                nextEpoch(topic),
+                BigInteger.ZERO,
+                false);
     }
 
     /** An epoch above all of the topic's. It leaves one out, which then counts as unclean. */
@@ -282,7 +291,7 @@ public final class RestoreMetadataCommandHandler {
     /** The records that were not uploaded are lost, so the epoch before this one counts as unclean. */
     static PartitionRecord continued(PartitionRecord created, int epoch) {
 
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 created.id(),
                 created.replicas(),
                 created.isr(),

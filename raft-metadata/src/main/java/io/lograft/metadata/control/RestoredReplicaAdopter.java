@@ -3,6 +3,7 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.ReplicaReport;
@@ -101,6 +102,6 @@ public final class RestoredReplicaAdopter {
     }
 
     private static Optional<Reassignment> reassignmentTo(List<BrokerId> target) {
-        return Optional.of(new Reassignment(target, List.of(), 0));
+        return Optional.of(new Reassignment(target, List.of(), 0, MoveReason.OPERATOR));
     }
 }

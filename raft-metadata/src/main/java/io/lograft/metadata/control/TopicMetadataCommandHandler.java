@@ -164,7 +164,7 @@ final class TopicMetadataCommandHandler {
     /** A partition that is new: all replicas are in sync, the first one leads. */
     private static PartitionRecord partitionRecord(PartitionId id, List<ReplicaAssignment> replicas) {
         List<BrokerId> isr = replicas.stream().map(ReplicaAssignment::broker).toList();
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 id, replicas, isr, List.of(), List.of(), isr.get(0).value(), 0, 0, -1, Optional.empty());
     }
 
@@ -271,6 +271,7 @@ final class TopicMetadataCommandHandler {
         FlushMode flushMode =
                 DurabilityDefaults.flushMode(layered, command.defaults().flushMode());
 
-        return new TopicRecord(command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth);
+        return new TopicRecord(
+                command.id(), command.name(), minimum, flushMode, configs, command.internal(), growth, 0, 0);
     }
 }

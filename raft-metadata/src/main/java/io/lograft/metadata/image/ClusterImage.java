@@ -40,7 +40,7 @@ import org.pcollections.TreePMap;
 public final class ClusterImage {
     private static final ClusterImage EMPTY = new ClusterImage(
             0,
-            new ClusterRecord("", 0),
+            new ClusterRecord("", 0, false, false),
             0,
             RemoteStorageImage.EMPTY,
             TreePMap.empty(),

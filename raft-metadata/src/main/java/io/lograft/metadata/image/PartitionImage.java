@@ -32,34 +32,6 @@ public record PartitionImage(
         FlushMode commitMode,
         EpochGap epochGap) {
 
-    /** A partition that is not pinned, and has the commit mode COMMIT. */
-    public PartitionImage(
-            int partition,
-            List<ReplicaAssignment> replicas,
-            List<BrokerId> isr,
-            List<BrokerId> eligible,
-            List<ReplicaReport> reports,
-            int leader,
-            int leaderEpoch,
-            int partitionEpoch,
-            int lastUncleanEpoch,
-            Optional<Reassignment> reassignment) {
-        this(
-                partition,
-                replicas,
-                isr,
-                eligible,
-                reports,
-                leader,
-                leaderEpoch,
-                partitionEpoch,
-                lastUncleanEpoch,
-                reassignment,
-                false,
-                FlushMode.COMMIT,
-                EpochGap.NONE);
-    }
-
     static PartitionImage of(PartitionRecord record) {
         return new PartitionImage(
                 record.id().partition(),

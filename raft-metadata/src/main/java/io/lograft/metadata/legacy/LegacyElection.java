@@ -134,8 +134,8 @@ class LegacyElection extends PartitionChangeBuilder {
         super.assign(
                 next,
                 LegacyFeature.PINNED_PARTITIONS.isMissingIn(image)
-                        ? ongoing.map(
-                                move -> new Reassignment(move.target(), move.added(), move.throttleBytesPerSecond()))
+                        ? ongoing.map(move -> new Reassignment(
+                                move.target(), move.added(), move.throttleBytesPerSecond(), MoveReason.OPERATOR))
                         : ongoing,
                 leader);
     }

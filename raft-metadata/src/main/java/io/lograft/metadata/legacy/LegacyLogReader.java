@@ -130,7 +130,8 @@ public final class LegacyLogReader {
                         topic.defaults(),
                         topic.placementSeed(),
                         topic.internal(),
-                        topic.validateOnly())));
+                        topic.validateOnly(),
+                        false)));
         return corrected(topic, created);
     }
 

@@ -124,7 +124,15 @@ final class LegacyRecords {
                 : topic.flushMode();
         TopicGrowth growth = lacks(LegacyFeature.WANTED_REPLICAS) ? TopicGrowth.NONE : topic.growth();
         return new TopicRecord(
-                topic.id(), topic.name(), topic.minInsyncReplicas(), mode, topic.configs(), topic.internal(), growth);
+                topic.id(),
+                topic.name(),
+                topic.minInsyncReplicas(),
+                mode,
+                topic.configs(),
+                topic.internal(),
+                growth,
+                0,
+                0);
     }
 
     private TopicRecord restored(TopicRecord topic, TopicGrowth growth) {
@@ -136,7 +144,9 @@ final class LegacyRecords {
                     topic.flushMode(),
                     topic.configs(),
                     topic.internal(),
-                    TopicGrowth.NONE.withWantedReplicas(growth.wantedReplicaCount()));
+                    TopicGrowth.NONE.withWantedReplicas(growth.wantedReplicaCount()),
+                    0,
+                    0);
         }
         return topic.with(topic.configs(), growth.withLosslessEpoch(0));
     }

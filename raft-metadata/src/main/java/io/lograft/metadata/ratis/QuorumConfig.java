@@ -46,17 +46,6 @@ public record QuorumConfig(
                 .toList();
     }
 
-    /** Creates a configuration without TLS. */
-    public QuorumConfig(
-            VoterAddress self,
-            List<VoterAddress> voters,
-            Path dir,
-            String bindHost,
-            QuorumTimings timings,
-            Limits limits) {
-        this(self, voters, dir, bindHost, timings, limits, Optional.empty());
-    }
-
     /** Returns a copy that secures the Raft port with TLS. */
     public QuorumConfig securedBy(VoterTls guard) {
         return new QuorumConfig(self, voters, dir, bindHost, timings, limits, Optional.of(guard));
@@ -74,7 +63,7 @@ public record QuorumConfig(
     /** Returns the default configuration, with timings that suit the number of voters. */
     public static QuorumConfig of(VoterAddress self, List<VoterAddress> voters, Path dir, String bindHost) {
         QuorumTimings timings = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
-        return new QuorumConfig(self, voters, dir, bindHost, timings, Limits.STANDARD);
+        return new QuorumConfig(self, voters, dir, bindHost, timings, Limits.STANDARD, Optional.empty());
     }
 
     /** Returns a copy with another metadata directory. */

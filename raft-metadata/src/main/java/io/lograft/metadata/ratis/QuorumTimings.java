@@ -28,32 +28,12 @@ public record QuorumTimings(
     /** The leader asks each voter at least this often, which leaves the voter as much time to respond. */
     private static final int CONTACT_PERIOD_MS_MAX = (int) (QuorumStatus.SILENT_MS_MAX / 2);
 
-    /** Creates timings with the default wait after a restart. */
-    public QuorumTimings(
-            int electionMinMs,
-            int electionMaxMs,
-            int firstElectionMinMs,
-            int firstElectionMaxMs,
-            int submitTimeoutMs,
-            int noOpPeriodMs,
-            int snapshotPeriodMs) {
-        this(
-                electionMinMs,
-                electionMaxMs,
-                firstElectionMinMs,
-                firstElectionMaxMs,
-                submitTimeoutMs,
-                noOpPeriodMs,
-                snapshotPeriodMs,
-                RESTART_WAIT_MS);
-    }
-
     /**
      * A quorum of one has no other voter to wait for when it starts. Its election timeout matters once it has grown,
      * and must be that of the others then: a voter with a shorter one would stand for election between two heartbeats.
      */
     public static QuorumTimings single() {
-        return new QuorumTimings(400, 800, 10, 20, 10_000, 10_000, 600_000);
+        return new QuorumTimings(400, 800, 10, 20, 10_000, 10_000, 600_000, RESTART_WAIT_MS);
     }
 
     /**
@@ -62,7 +42,7 @@ public record QuorumTimings(
      * the first candidate.
      */
     public static QuorumTimings several() {
-        return new QuorumTimings(400, 800, 100, 2_000, 10_000, 10_000, 600_000);
+        return new QuorumTimings(400, 800, 100, 2_000, 10_000, 10_000, 600_000, RESTART_WAIT_MS);
     }
 
     /**

@@ -19,10 +19,12 @@ import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.HealthVerdict;
-import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.IsrProposalFixture;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
@@ -51,6 +53,7 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -77,7 +80,7 @@ final class CodecGoldenTest {
     private static final TopicId TOPIC = new TopicId(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
     private static final Mirror MIRROR = new Mirror(
             "old",
-            new Mirror.Source("kafka:9092", "old.properties", "second"),
+            new Mirror.Source("kafka:9092", "old.properties", "second", ""),
             new Mirror.Selection(List.of("o.*"), List.of("other"), List.of("billing")),
             1_000,
             true,
@@ -87,7 +90,9 @@ final class CodecGoldenTest {
             Optional.of(new MirrorProgress.Attempt(
                     7, 2, MirrorProgress.Step.FREEZING, List.of(TOPIC), new TreeSet<>(List.of("orders")))),
             new TreeMap<>(Map.of("billing", List.of("orders"))),
-            FollowedAccess.NONE);
+            FollowedAccess.NONE,
+            new TreeSet<>(),
+            List.of());
     private static final PartitionId PARTITION = new PartitionId(TOPIC, 3);
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(1, 2));
     private static final BrokerAddress ADDRESS = new BrokerAddress("broker-1", 7400, "broker-1:7401");
@@ -149,7 +154,7 @@ final class CodecGoldenTest {
 
     @Test
     void aDrainThatAsksForSafetyDiffersInOneFieldOnly() {
-        byte[] plain = MetadataCommandCodec.toBytes(new MetadataCommand.DrainBroker(REF));
+        byte[] plain = MetadataCommandCodec.toBytes(MetadataCommand.DrainBroker.forShutdown(REF));
         byte[] safe = MetadataCommandCodec.toBytes(new MetadataCommand.DrainBroker(REF, true));
         assertThat(HexFormat.of().formatHex(plain)).isEqualTo("32070a05080110ac02");
         assertThat(HexFormat.of().formatHex(safe)).isEqualTo("32090a05080110ac021001");
@@ -158,14 +163,14 @@ final class CodecGoldenTest {
 
     @Test
     void aPartitionOnItsWayToOtherReplicasDiffersInOneFieldOnly() {
-        Reassignment change =
-                new Reassignment(List.of(new BrokerId(1), new BrokerId(0)), List.of(new BrokerId(1)), 300);
+        Reassignment change = new Reassignment(
+                List.of(new BrokerId(1), new BrokerId(0)), List.of(new BrokerId(1)), 300, MoveReason.OPERATOR);
         List<ReplicaAssignment> replicas = List.of(
                 new ReplicaAssignment(new BrokerId(0), DIRECTORY), new ReplicaAssignment(new BrokerId(1), DIRECTORY));
         List<BrokerId> isr = List.of(new BrokerId(0));
-        MetadataRecord still = new MetadataRecord.PartitionRecord(
+        MetadataRecord still = MetadataRecord.PartitionRecord.unpinned(
                 PARTITION, replicas, isr, List.of(), List.of(), 0, 1, 2, -1, Optional.empty());
-        MetadataRecord moving = new MetadataRecord.PartitionRecord(
+        MetadataRecord moving = MetadataRecord.PartitionRecord.unpinned(
                 PARTITION, replicas, isr, List.of(), List.of(), 0, 1, 2, -1, Optional.of(change));
         String plain = HexFormat.of()
                 .formatHex(MetadataRecordCodec.toProto(still).getPartition().toByteArray());
@@ -178,7 +183,8 @@ final class CodecGoldenTest {
 
     @Test
     void theTimeOfATopicsRestoreIsStored() {
-        MetadataCommand command = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(TOPIC, 1, "", 7_000));
+        MetadataCommand command =
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(TOPIC, 1, "", 7_000, false));
         MetadataRecord record = new MetadataRecord.TopicRecord(
                 TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(), false, TopicGrowth.NONE, 3, 7_000);
 
@@ -193,8 +199,8 @@ final class CodecGoldenTest {
         Map<String, String> backwards = new LinkedHashMap<>();
         backwards.put("segment.bytes", "1048576");
         backwards.put("retention.ms", "1000");
-        MetadataRecord.TopicRecord record =
-                new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(backwards), true);
+        MetadataRecord.TopicRecord record = MetadataRecord.TopicRecord.neverRestored(
+                TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(backwards), true);
         assertThat(MetadataRecordCodec.toBytes(record))
                 .isEqualTo(MetadataRecordCodec.toBytes(records().get(3)));
     }
@@ -273,16 +279,18 @@ final class CodecGoldenTest {
         return List.of(
                 new MetadataCommand.NoOp(),
                 new MetadataCommand.FormCluster("cluster", 1),
-                new MetadataCommand.RegisterBroker(
+                MetadataCommandFixture.registerBroker(
                         new BrokerId(1), INCARNATION, "cluster", ADDRESS, List.of(DIRECTORY), true),
                 new MetadataCommand.UnfenceBroker(
-                        REF, List.of(new LostReplica(PARTITION, LostReplica.Cause.UNFLUSHED_TAIL, -1, 1000))),
+                        REF,
+                        List.of(LostReplica.withoutMissingLog(PARTITION, LostReplica.Cause.UNFLUSHED_TAIL, -1, 1000))),
                 new MetadataCommand.FenceBrokers(List.of(REF, new BrokerRef(new BrokerId(0), 7))),
-                new MetadataCommand.DrainBroker(REF),
-                new MetadataCommand.CreateTopic(TOPIC, "orders", 6, 3, configs, TopicDefaults.STANDARD, -5, true, true),
+                MetadataCommand.DrainBroker.forShutdown(REF),
+                new MetadataCommand.CreateTopic(
+                        TOPIC, "orders", 6, 3, configs, TopicDefaults.STANDARD, -5, true, true, false),
                 new MetadataCommand.DeleteTopic("orders", Optional.of(TOPIC)),
-                new MetadataCommand.AlterIsr(List.of(
-                        new IsrProposal(PARTITION, REF, 4, 5, List.of(REF, new BrokerRef(new BrokerId(2), 301))))),
+                new MetadataCommand.AlterIsr(List.of(IsrProposalFixture.proposal(
+                        PARTITION, REF, 4, 5, List.of(REF, new BrokerRef(new BrokerId(2), 301))))),
                 new MetadataCommand.NameStoreMarker(
                         new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2))),
                 new MetadataCommand.AllocateProducerIds(REF, 1000),
@@ -293,11 +301,11 @@ final class CodecGoldenTest {
                         List.of(new PartitionTarget(PARTITION, List.of(new BrokerId(0), new BrokerId(4)))),
                         5_000,
                         true),
-                new MetadataCommand.AddPartitions("orders", 12, -6),
+                new MetadataCommand.AddPartitions("orders", 12, -6, 0),
                 new MetadataCommand.AlterTopic("orders", configs, new TreeSet<>(List.of("segment.ms")), true),
                 new MetadataCommand.ReportDirectories(REF, List.of(DIRECTORY), List.of(DIRECTORY)),
                 new MetadataCommand.AssignDirectories(REF, List.of(new DirectoryAssignment(PARTITION, DIRECTORY))),
-                new MetadataCommand.RaiseMetadataVersion(2),
+                new MetadataCommand.RaiseMetadataVersion(2, false),
                 new MetadataCommand.AddMissingReplicas(),
                 new MetadataCommand.SetStandIn(REF.id(), Optional.of(new BrokerId(0))),
                 new MetadataCommand.MoveReplicas(List.of(new PlannedMove(
@@ -307,8 +315,8 @@ final class CodecGoldenTest {
                 new MetadataCommand.RetireBroker(
                         REF.id(), Optional.of(new Retirement(Optional.of(new BrokerId(0)), true, 300))),
                 new MetadataCommand.ChangeTopics(List.of(
-                        new MetadataCommand.AddPartitions("orders", 12, -6),
-                        new MetadataCommand.AddPartitions("billing", 2, 3))),
+                        new MetadataCommand.AddPartitions("orders", 12, -6, 0),
+                        new MetadataCommand.AddPartitions("billing", 2, 3, 0))),
                 new MetadataCommand.JudgeBroker(
                         REF,
                         List.of(new HealthVerdict(
@@ -324,10 +332,10 @@ final class CodecGoldenTest {
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(
                         new MetadataCommand.CreateTopic(
-                                TOPIC, "orders", 0, 0, configs, TopicDefaults.STANDARD, -5, false, false),
+                                TOPIC, "orders", 0, 0, configs, TopicDefaults.STANDARD, -5, false, false, false),
                         List.of(List.of(new BrokerId(2), new BrokerId(0)))),
                 new MetadataCommand.PlacePartitions(
-                        new MetadataCommand.AddPartitions("orders", 2, 0),
+                        new MetadataCommand.AddPartitions("orders", 2, 0, 0),
                         List.of(List.of(new BrokerId(0), new BrokerId(2)))),
                 new MetadataCommand.CommitRemoteLog(REF, 4, REMOTE_LOG),
                 new MetadataCommand.ConfirmTail(REF, 4, REMOTE_LOG.id()),
@@ -368,9 +376,9 @@ final class CodecGoldenTest {
     private static List<MetadataRecord> records() {
         TreeMap<String, String> configs = new TreeMap<>(Map.of("retention.ms", "1000", "segment.bytes", "1048576"));
         return List.of(
-                new MetadataRecord.ClusterRecord("cluster", 1),
+                new MetadataRecord.ClusterRecord("cluster", 1, false, false),
                 new MetadataRecord.ProducerIdsRecord(1L << 40),
-                new MetadataRecord.BrokerRecord(
+                broker(
                         new BrokerId(1),
                         300,
                         INCARNATION,
@@ -379,8 +387,8 @@ final class CodecGoldenTest {
                         true,
                         true,
                         -1),
-                new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.OS, configs, true),
-                new MetadataRecord.PartitionRecord(
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 2, FlushMode.OS, configs, true),
+                MetadataRecord.PartitionRecord.unpinned(
                         PARTITION,
                         List.of(
                                 new ReplicaAssignment(new BrokerId(2), DIRECTORY),
@@ -388,7 +396,7 @@ final class CodecGoldenTest {
                                 new ReplicaAssignment(new BrokerId(1), DIRECTORY)),
                         List.of(new BrokerId(0)),
                         List.of(new BrokerId(2)),
-                        List.of(new ReplicaReport(new BrokerId(1), LostReplica.Cause.DISK, -1, 77)),
+                        List.of(new ReplicaReport(new BrokerId(1), LostReplica.Cause.DISK, -1, 77, Optional.empty())),
                         -1,
                         4,
                         5,
@@ -398,12 +406,14 @@ final class CodecGoldenTest {
                 new MetadataRecord.RemoveBrokerRecord(new BrokerId(1)),
                 REMOTE_LOG,
                 new MetadataRecord.DeletedTopicRecord(
-                        new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.OS, configs, false),
+                        MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 2, FlushMode.OS, configs, false),
                         4,
                         3,
                         9,
                         true,
-                        12),
+                        12,
+                        BigInteger.ZERO,
+                        false),
                 new MetadataRecord.OriginRecord("old", true, List.of("old", "older"), 1_000),
                 new MetadataRecord.CopyRestoreRecord(3, 42, 900, 2, 3, 1, 20_000),
                 new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2)),
@@ -424,7 +434,8 @@ final class CodecGoldenTest {
                         new TopicLink.Findings(
                                 new TreeMap<>(Map.of(1, "lost")),
                                 new TreeMap<>(Map.of(0, new TopicLink.Gap(2, 4))),
-                                new TreeMap<>()))),
+                                new TreeMap<>()),
+                        new TreeMap<>())),
                 new MetadataRecord.RemoveLinkRecord(TOPIC));
     }
 
@@ -437,5 +448,28 @@ final class CodecGoldenTest {
                 MetadataCommandReply.ok(new MetadataCommandReply.ProducerIdBlock(5000, 1000)),
                 MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(12)),
                 MetadataCommandReply.ok(new MetadataCommandReply.Parts(List.of(MetadataCommandReply.OK, refused))));
+    }
+
+    /** Creates a registration without Kafka listeners or healing state. */
+    private static MetadataRecord.BrokerRecord broker(
+            BrokerId id,
+            long epoch,
+            UUID incarnation,
+            BrokerAddress address,
+            BrokerDirectories directories,
+            boolean fenced,
+            boolean draining,
+            long lastUnfencedEpoch) {
+        return new MetadataRecord.BrokerRecord(
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                fenced,
+                draining,
+                lastUnfencedEpoch,
+                List.of(),
+                HealingState.NONE);
     }
 }

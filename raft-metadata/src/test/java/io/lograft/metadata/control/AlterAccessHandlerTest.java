@@ -44,10 +44,10 @@ class AlterAccessHandlerTest {
     @Test
     void anAclOnASubjectWaitsUntilEveryBrokerCanReadIt() {
         List<AccessEntry> rule = List.of(AccessRule.allow("alice", Operation.WRITE, "subject:orders-*"));
-        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 5)));
+        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 5, false, false)));
         assertThat(alter(rule, List.of()).reply().error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
 
-        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 6)));
+        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 6, false, false)));
         assertThat(alter(rule, List.of()).records()).hasSize(1);
     }
 

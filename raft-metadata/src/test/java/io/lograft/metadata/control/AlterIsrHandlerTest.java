@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.IsrProposalFixture;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.PartitionImage;
@@ -66,7 +67,8 @@ final class AlterIsrHandlerTest {
                 new BrokerRef(proposal.leader().id(), proposal.leader().epoch() - 1);
         assertRefused(
                 ErrorCode.STALE_BROKER_EPOCH,
-                new IsrProposal(id, stale, proposal.leaderEpoch(), proposal.partitionEpoch(), proposal.members()));
+                IsrProposalFixture.proposal(
+                        id, stale, proposal.leaderEpoch(), proposal.partitionEpoch(), proposal.members()));
     }
 
     @Test
@@ -77,7 +79,7 @@ final class AlterIsrHandlerTest {
         IsrProposal now = world.proposal(id, 1, 2);
         assertRefused(
                 ErrorCode.INELIGIBLE_REPLICA,
-                new IsrProposal(
+                IsrProposalFixture.proposal(
                         id,
                         now.leader(),
                         now.leaderEpoch(),
@@ -90,7 +92,7 @@ final class AlterIsrHandlerTest {
         world.fence(3);
         assertRefused(ErrorCode.INELIGIBLE_REPLICA, world.proposal(id, 1, 2, 3));
         world.start(3);
-        world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(3)));
         assertRefused(ErrorCode.INELIGIBLE_REPLICA, world.proposal(id, 1, 2, 3));
         world.fence(3);
         world.start(3);
@@ -140,12 +142,12 @@ final class AlterIsrHandlerTest {
     }
 
     private static IsrProposal withLeaderEpoch(IsrProposal proposal, int leaderEpoch) {
-        return new IsrProposal(
+        return IsrProposalFixture.proposal(
                 proposal.partition(), proposal.leader(), leaderEpoch, proposal.partitionEpoch(), proposal.members());
     }
 
     private static IsrProposal withPartition(IsrProposal proposal, PartitionId partition) {
-        return new IsrProposal(
+        return IsrProposalFixture.proposal(
                 partition, proposal.leader(), proposal.leaderEpoch(), proposal.partitionEpoch(), proposal.members());
     }
 

@@ -42,6 +42,7 @@ final class AlterTopicSettingsHandlerTest {
                                 TopicDefaults.STANDARD,
                                 0,
                                 isInternal,
+                                false,
                                 false))
                         .isOk())
                 .isTrue();

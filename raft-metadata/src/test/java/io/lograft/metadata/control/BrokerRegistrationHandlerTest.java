@@ -7,6 +7,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.RegisterBroker;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
@@ -85,15 +86,15 @@ final class BrokerRegistrationHandlerTest {
         RegisterBroker good = registration(4, 1, "", "host-4", true);
         for (BrokerAddress bad : List.of(
                 new BrokerAddress("", 7400, ""), new BrokerAddress("h", 0, ""), new BrokerAddress("h", 70_000, ""))) {
-            MetadataCommandReply reply = world.submit(
-                    new RegisterBroker(good.id(), good.incarnation(), good.clusterId(), bad, good.directories(), true));
+            MetadataCommandReply reply = world.submit(MetadataCommandFixture.registerBroker(
+                    good.id(), good.incarnation(), good.clusterId(), bad, good.directories(), true));
             assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         }
     }
 
     @Test
     void registeringAgainEndsDraining() {
-        world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(1)));
         assertThat(broker(1).draining()).isTrue();
         world.register(1);
         assertThat(broker(1).draining()).isFalse();
@@ -105,7 +106,7 @@ final class BrokerRegistrationHandlerTest {
         world.register(1);
         for (MetadataCommand command : List.of(
                 new MetadataCommand.UnfenceBroker(former, List.of()),
-                new MetadataCommand.DrainBroker(former),
+                MetadataCommand.DrainBroker.forShutdown(former),
                 new MetadataCommand.AllocateProducerIds(former, 10))) {
             assertThat(world.submit(command).error()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
         }
@@ -117,7 +118,7 @@ final class BrokerRegistrationHandlerTest {
 
     private static RegisterBroker registration(
             int id, long incarnation, String clusterId, String host, boolean replaceLive) {
-        return new RegisterBroker(
+        return MetadataCommandFixture.registerBroker(
                 new BrokerId(id),
                 new UUID(0, incarnation),
                 clusterId,

@@ -21,7 +21,7 @@ final class BrokerRemovalHandlerTest {
     }
 
     private void raise(int version) {
-        assertThat(world.submit(new MetadataCommand.RaiseMetadataVersion(version))
+        assertThat(world.submit(new MetadataCommand.RaiseMetadataVersion(version, false))
                         .isOk())
                 .isTrue();
     }
@@ -69,8 +69,8 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void onlyALiveBrokerIsUndrained() {
-        world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
-        world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(2)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(3)));
         world.fence(3);
 
         assertThat(world.submit(new MetadataCommand.UndrainBroker(world.ref(3))).error())

@@ -55,7 +55,7 @@ final class CopyRestoreHandlerTest {
         PartitionId changelog = world.topic("count-totals-changelog", 1, 3, Map.of());
         image = world.image();
 
-        LostReplica log = new LostReplica(changelog, LostReplica.Cause.RESTART, 0, 100);
+        LostReplica log = LostReplica.withoutMissingLog(changelog, LostReplica.Cause.RESTART, 0, 100);
         apply(new MetadataCommand.RestoreFromStorage(new RestoreStep.SkipLost(1, image.index(), NOW_MS, List.of(log))));
 
         assertThat(image.unconfirmedChangelogs("count")).containsExactly("count-totals-changelog");
@@ -152,7 +152,8 @@ final class CopyRestoreHandlerTest {
         report(3, 100);
         unfenceAll();
 
-        var undelete = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0));
+        var undelete =
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0, "", 0, false));
         long index = image.index() + 1;
         image = image.apply(
                 index, MetadataCommandDispatcher.decide(image, index, undelete).records());
@@ -181,7 +182,7 @@ final class CopyRestoreHandlerTest {
     }
 
     private void report(int number, long endOffset) {
-        LostReplica log = new LostReplica(orders, LostReplica.Cause.RESTART, 0, endOffset);
+        LostReplica log = LostReplica.withoutMissingLog(orders, LostReplica.Cause.RESTART, 0, endOffset);
         apply(new MetadataCommand.RestoreFromStorage(
                 new RestoreStep.SkipLost(number, image.index(), NOW_MS, List.of(log))));
     }

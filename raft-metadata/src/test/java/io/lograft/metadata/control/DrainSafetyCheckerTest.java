@@ -59,7 +59,7 @@ final class DrainSafetyCheckerTest {
     void aBrokerThatStopsIsNotAsked() {
         PartitionId single = world.topic("single", 1, 1, Map.of());
         int holder = world.partition(single).leader();
-        assertThat(world.submit(new MetadataCommand.DrainBroker(world.ref(holder)))
+        assertThat(world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(holder)))
                         .isOk())
                 .isTrue();
         assertThat(world.partition(single).leader()).isEqualTo(holder);

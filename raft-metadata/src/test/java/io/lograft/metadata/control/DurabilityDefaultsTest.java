@@ -169,7 +169,7 @@ final class DurabilityDefaultsTest {
         assertThat(alter(world, SettingsOwner.ALL_BROKERS, Map.of(MINIMUM, "1")).error())
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
 
-        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION, false));
         for (int id : List.of(first, second, third)) {
             TopicDefaults file = files.get(id - 1);
             announce(id, file.minInsyncReplicas(), DurabilityDefaults.text(file.flushMode()));
@@ -187,7 +187,7 @@ final class DurabilityDefaultsTest {
         world.useVersion(VERSION - 1);
         world.topic("plain", 1, 3, Map.of());
         world.topic("fast", 1, 3, Map.of(MODE, "os"));
-        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(VERSION, false));
         announce(1, 2, "commit");
 
         setForAll(Map.of(MINIMUM, "3"));
@@ -235,7 +235,7 @@ final class DurabilityDefaultsTest {
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         setForAll(Map.of(MODE, "os"));
 
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", 0, false)));
 
         assertThat(durability("orders")).isEqualTo("2 COMMIT");
         setForAll(Map.of(MINIMUM, "3"));
@@ -305,7 +305,8 @@ final class DurabilityDefaultsTest {
 
     private void create(String name, TopicDefaults file, Map<String, String> own, boolean isInternal) {
         TopicId id = new TopicId(7, name.hashCode());
-        world.submit(new MetadataCommand.CreateTopic(id, name, 1, 3, new TreeMap<>(own), file, 0, isInternal, false));
+        world.submit(
+                new MetadataCommand.CreateTopic(id, name, 1, 3, new TreeMap<>(own), file, 0, isInternal, false, false));
     }
 
     private TopicImage topic(String name) {

@@ -103,7 +103,8 @@ final class EarliestResetPeriodTest {
     private void restore(String name, long wallMs) {
         PartitionId id = world.topic(name, 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic(name, Optional.empty()));
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", wallMs)));
+        world.submit(
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", wallMs, false)));
         assertThat(world.image().topic(name)).isPresent();
     }
 }

@@ -129,7 +129,7 @@ final class ElectLeadersCommandHandlerTest {
         world.fence(other);
         world.fence(leader == 3 || other == 3 ? 6 - leader - other : 3);
         world.fence(leader);
-        world.start(other, new LostReplica(os, Cause.UNFLUSHED_TAIL, 0, 100));
+        world.start(other, LostReplica.withoutMissingLog(os, Cause.UNFLUSHED_TAIL, 0, 100));
         assertThat(world.partition(os).hasLeader()).isFalse();
         assertThat(world.partition(os).isr()).isEqualTo(ids(leader));
         MetadataCommandReply reply =
@@ -149,7 +149,7 @@ final class ElectLeadersCommandHandlerTest {
     }
 
     private LostReplica lost(int lastEpoch, long logEnd) {
-        return new LostReplica(id, Cause.DISK, lastEpoch, logEnd);
+        return LostReplica.withoutMissingLog(id, Cause.DISK, lastEpoch, logEnd);
     }
 
     private MetadataCommandReply elect(PartitionElectionKind election) {

@@ -134,7 +134,7 @@ final class LeaderAndIsrSelectorTest {
 
     @Test
     void drainingMovesLeadershipAndLeavesTheInSyncSet() {
-        world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(1)));
         assertState(2, ids(2, 3), ids(1));
         world.fence(1);
         assertThat(world.image().broker(ids(1).get(0)).orElseThrow().isCleanlyStopped())
@@ -144,7 +144,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aDrainingBrokerStaysLeaderIfNoOtherReplicaIsLive() {
         world.fence(2, 3);
-        world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(1)));
         assertState(1, ids(1), ids(2, 3));
         assertThat(partition().leaderEpoch()).isZero();
     }
@@ -152,7 +152,7 @@ final class LeaderAndIsrSelectorTest {
     @Test
     void aDrainingLeaderGoesAsSoonAsAnotherIsInSync() {
         world.fence(2, 3);
-        world.submit(new MetadataCommand.DrainBroker(world.ref(1)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(1)));
         world.start(2);
         assertThat(world.propose(world.proposal(id, 1, 2)).isOk()).isTrue();
         assertState(2, ids(2), ids(1));
@@ -308,7 +308,7 @@ final class LeaderAndIsrSelectorTest {
     }
 
     private static LostReplica lost(PartitionId partition, Cause cause, int lastEpoch, long logEnd) {
-        return new LostReplica(partition, cause, lastEpoch, logEnd);
+        return LostReplica.withoutMissingLog(partition, cause, lastEpoch, logEnd);
     }
 
     private PartitionImage partition() {

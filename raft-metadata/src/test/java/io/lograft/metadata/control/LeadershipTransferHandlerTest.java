@@ -63,7 +63,7 @@ final class LeadershipTransferHandlerTest {
 
     @Test
     void aDrainingOrFencedReplicaIsNoSuccessor() {
-        world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(2)));
         world.fence(3);
         PartitionImage before = partition();
         MetadataCommandReply reply = handOver(request());

@@ -34,7 +34,7 @@ class LegacyElectionTest {
             MetadataWorld world = new MetadataWorld();
             world.submit(new MetadataCommand.FormCluster("test-cluster", 1));
             List.of(1, 2, 3).forEach(world::start);
-            world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : metadataVersion));
+            world.submit(new MetadataCommand.RaiseMetadataVersion(run % 3 == 0 ? 1 : metadataVersion, false));
             ClusterImage image = world.image();
             for (int step = 0; step < STEPS; step++) {
                 MetadataCommand command = step % 50 == 49

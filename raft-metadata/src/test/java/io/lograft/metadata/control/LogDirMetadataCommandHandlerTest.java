@@ -162,7 +162,7 @@ final class LogDirMetadataCommandHandlerTest {
         PartitionId id = ledByOne();
         assign(id, A);
         register(true, B);
-        letIn(new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
+        letIn(LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0));
         assertThat(directory(id)).isEqualTo(B);
         assertThat(offline()).isEmpty();
         assertThat(directories().offline()).anyMatch(removed -> removed.id().equals(A));
@@ -175,9 +175,9 @@ final class LogDirMetadataCommandHandlerTest {
         long lastEpoch = world.ref(1).epoch();
         start(false, B);
         assertThat(directory(id)).isEqualTo(A);
-        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
+        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch, false));
         start(false, B);
-        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch));
+        assertThat(offline()).containsExactly(new BrokerDirectories.Offline(A, lastEpoch, false));
     }
 
     @Test

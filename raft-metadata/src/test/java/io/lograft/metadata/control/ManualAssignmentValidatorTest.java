@@ -47,13 +47,22 @@ final class ManualAssignmentValidatorTest {
     private MetadataCommandReply create(String... replicas) {
         return world.submit(new MetadataCommand.PlaceTopic(
                 new MetadataCommand.CreateTopic(
-                        new TopicId(9, 9), "orders", 0, 0, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false),
+                        new TopicId(9, 9),
+                        "orders",
+                        0,
+                        0,
+                        new TreeMap<>(),
+                        TopicDefaults.STANDARD,
+                        0,
+                        false,
+                        false,
+                        false),
                 brokers(replicas)));
     }
 
     private MetadataCommandReply add(int partitionCount, String... replicas) {
         return world.submit(new MetadataCommand.PlacePartitions(
-                new MetadataCommand.AddPartitions("orders", partitionCount, 0), brokers(replicas)));
+                new MetadataCommand.AddPartitions("orders", partitionCount, 0, 0), brokers(replicas)));
     }
 
     private static List<List<BrokerId>> brokers(String... partitions) {

@@ -117,7 +117,7 @@ final class MetadataCommandDispatcherTest {
     void validatingChangesNothing() {
         MetadataCommand.CreateTopic command = create("orders", 2, 3, Map.of());
         MetadataCommandReply reply = world.submit(new MetadataCommand.CreateTopic(
-                ID, "orders", 2, 3, command.configs(), command.defaults(), 0, false, true));
+                ID, "orders", 2, 3, command.configs(), command.defaults(), 0, false, true, false));
         assertThat(reply.result()).isEqualTo(new MetadataCommandReply.TopicOutcome(ID, 2, 3));
         assertThat(world.topic("orders")).isEmpty();
     }
@@ -141,14 +141,14 @@ final class MetadataCommandDispatcherTest {
     void addedPartitionsGetReplicasAndTheOldOnesStay() {
         world.submit(create("orders", 2, 3, Map.of()));
         PartitionImage first = world.image().partition(new PartitionId(ID, 0)).orElseThrow();
-        MetadataCommandReply reply = world.submit(new MetadataCommand.AddPartitions("orders", 5, 7));
+        MetadataCommandReply reply = world.submit(new MetadataCommand.AddPartitions("orders", 5, 7, 0));
         assertThat(reply.result()).isEqualTo(new MetadataCommandReply.TopicOutcome(ID, 5, 3));
         assertThat(world.topic("orders").orElseThrow().partitions())
                 .hasSize(5)
                 .allMatch(partition ->
                         partition.hasLeader() && partition.replicas().size() == 3)
                 .startsWith(first);
-        assertThat(world.submit(new MetadataCommand.AddPartitions("orders", 5, 8))
+        assertThat(world.submit(new MetadataCommand.AddPartitions("orders", 5, 8, 0))
                         .result())
                 .as("sent again, as the answer was lost")
                 .isEqualTo(new MetadataCommandReply.TopicOutcome(ID, 5, 3));
@@ -157,11 +157,11 @@ final class MetadataCommandDispatcherTest {
     @Test
     void partitionsAreNeitherTakenAwayNorAddedWithoutBrokersForThem() {
         world.submit(create("orders", 2, 3, Map.of()));
-        assertRefused(ErrorCode.INVALID_PARTITION_COUNT, new MetadataCommand.AddPartitions("orders", 1, 7));
-        assertRefused(ErrorCode.INVALID_PARTITION_COUNT, new MetadataCommand.AddPartitions("orders", 10_001, 7));
-        assertRefused(ErrorCode.UNKNOWN_TOPIC, new MetadataCommand.AddPartitions("nothing", 3, 7));
+        assertRefused(ErrorCode.INVALID_PARTITION_COUNT, new MetadataCommand.AddPartitions("orders", 1, 7, 0));
+        assertRefused(ErrorCode.INVALID_PARTITION_COUNT, new MetadataCommand.AddPartitions("orders", 10_001, 7, 0));
+        assertRefused(ErrorCode.UNKNOWN_TOPIC, new MetadataCommand.AddPartitions("nothing", 3, 7, 0));
         world.submit(new MetadataCommand.FenceBrokers(List.of(world.ref(1))));
-        assertRefused(ErrorCode.INVALID_REPLICATION_FACTOR, new MetadataCommand.AddPartitions("orders", 3, 7));
+        assertRefused(ErrorCode.INVALID_REPLICATION_FACTOR, new MetadataCommand.AddPartitions("orders", 3, 7, 0));
     }
 
     @Test
@@ -176,6 +176,7 @@ final class MetadataCommandDispatcherTest {
                                 TopicDefaults.STANDARD,
                                 0,
                                 true,
+                                false,
                                 false))
                         .isOk())
                 .isTrue();
@@ -183,7 +184,8 @@ final class MetadataCommandDispatcherTest {
                 ErrorCode.INVALID_REQUEST,
                 new MetadataCommand.DeleteTopic(InternalTopic.OFFSETS.topicName(), Optional.empty()));
         assertRefused(
-                ErrorCode.INVALID_REQUEST, new MetadataCommand.AddPartitions(InternalTopic.OFFSETS.topicName(), 9, 7));
+                ErrorCode.INVALID_REQUEST,
+                new MetadataCommand.AddPartitions(InternalTopic.OFFSETS.topicName(), 9, 7, 0));
     }
 
     @Test
@@ -231,7 +233,7 @@ final class MetadataCommandDispatcherTest {
     private static MetadataCommand.CreateTopic create(
             String name, int partitions, int replicas, Map<String, String> configs) {
         return new MetadataCommand.CreateTopic(
-                ID, name, partitions, replicas, new TreeMap<>(configs), TopicDefaults.STANDARD, 0, false, false);
+                ID, name, partitions, replicas, new TreeMap<>(configs), TopicDefaults.STANDARD, 0, false, false, false);
     }
 
     private static MetadataCommand.CreateTopic withId(MetadataCommand.CreateTopic command, TopicId id) {
@@ -243,6 +245,7 @@ final class MetadataCommandDispatcherTest {
                 command.configs(),
                 command.defaults(),
                 0,
+                false,
                 false,
                 false);
     }

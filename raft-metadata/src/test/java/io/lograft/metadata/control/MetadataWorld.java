@@ -4,8 +4,10 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.IsrProposal;
+import io.lograft.metadata.command.IsrProposalFixture;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -88,7 +90,7 @@ public final class MetadataWorld {
 
     public static MetadataCommand.RegisterBroker registration(
             int id, String clusterId, DirectoryId directory, boolean replaceLive) {
-        return new MetadataCommand.RegisterBroker(
+        return MetadataCommandFixture.registerBroker(
                 new BrokerId(id),
                 new UUID(id, System.identityHashCode(new Object())),
                 clusterId,
@@ -118,7 +120,7 @@ public final class MetadataWorld {
         TopicId id = new TopicId(42, ++topicsMade);
         TopicDefaults defaults = ConfiguredTopicDefaults.STANDARD.resolve(image);
         MetadataCommandReply reply = submit(new MetadataCommand.CreateTopic(
-                id, name, partitions, replicas, new TreeMap<>(configs), defaults, 0, false, false));
+                id, name, partitions, replicas, new TreeMap<>(configs), defaults, 0, false, false, false));
         if (!reply.isOk()) {
             throw new AssertionError(reply.toString());
         }
@@ -136,7 +138,8 @@ public final class MetadataWorld {
         for (int member : members) {
             refs.add(ref(member));
         }
-        return new IsrProposal(id, ref(partition.leader()), partition.leaderEpoch(), partition.partitionEpoch(), refs);
+        return IsrProposalFixture.proposal(
+                id, ref(partition.leader()), partition.leaderEpoch(), partition.partitionEpoch(), refs);
     }
 
     /** The leader proposes the present ISR. Replicas that have left it stay eligible until then. */

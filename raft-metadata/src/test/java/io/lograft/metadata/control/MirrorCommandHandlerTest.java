@@ -10,6 +10,7 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -50,7 +51,7 @@ class MirrorCommandHandlerTest {
         BrokerId id = new BrokerId(1);
         accept(new MetadataCommand.FormCluster("own-id", MetadataVersion.FIRST));
         accept(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
-        accept(new MetadataCommand.RegisterBroker(
+        accept(MetadataCommandFixture.registerBroker(
                 id,
                 new UUID(1, 1),
                 "",
@@ -79,7 +80,7 @@ class MirrorCommandHandlerTest {
     @Test
     void onlyTheMirrorAddsPartitions() {
         accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
-        MetadataCommand.AddPartitions add = new MetadataCommand.AddPartitions("orders", 3, 0);
+        MetadataCommand.AddPartitions add = new MetadataCommand.AddPartitions("orders", 3, 0, 0);
 
         assertThat(submit(add).error()).isEqualTo(ErrorCode.TOPIC_READ_ONLY);
         assertThat(MetadataCommandDispatcher.validateAddition(image, add).error())
@@ -217,7 +218,9 @@ class MirrorCommandHandlerTest {
                 FollowedAccess.Scope.USERS,
                 new MetadataCommand.AlterAccess(List.of(block), List.of()),
                 List.of(5L),
-                List.of(6L));
+                List.of(6L),
+                0,
+                0);
         assertThat(submit(copy).message()).contains("no longer copies");
 
         accept(new MirrorChange.FollowAccess(MIRROR, FollowedAccess.Scope.USERS));
@@ -299,7 +302,7 @@ class MirrorCommandHandlerTest {
     private static Mirror mirror(String name, String clusterId) {
         return new Mirror(
                 name,
-                new Mirror.Source("kafka:9092", "old.properties", clusterId),
+                new Mirror.Source("kafka:9092", "old.properties", clusterId, ""),
                 new Mirror.Selection(List.of("o.*"), List.of("other"), List.of("billing")),
                 1_000,
                 true,
@@ -308,7 +311,7 @@ class MirrorCommandHandlerTest {
 
     private static MetadataCommand.CreateTopic topic(Map<String, String> settings) {
         return new MetadataCommand.CreateTopic(
-                ORDERS, "orders", 2, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false);
+                ORDERS, "orders", 2, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false, false);
     }
 
     private void accept(MirrorChange change) {

@@ -69,19 +69,20 @@ class MissingLogElectionTest {
     @Test
     void aLogThatReturnsCountsWithNoMoreThanItHadReported() {
         world.fence(1, 2, 3);
-        world.start(1, new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, END));
+        world.start(1, LostReplica.withoutMissingLog(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, END));
         startWithoutLog(1);
 
         startWithLog(1, END + 5);
 
         assertThat(partition().reports())
-                .containsExactly(new ReplicaReport(new BrokerId(1), LostReplica.Cause.UNFLUSHED_TAIL, 0, END));
+                .containsExactly(
+                        new ReplicaReport(new BrokerId(1), LostReplica.Cause.UNFLUSHED_TAIL, 0, END, Optional.empty()));
     }
 
     @Test
     void aLogThatHadLostRecordsDoesNotBecomeWholeByGoingMissing() {
         world.fence(1, 2, 3);
-        world.start(1, new LostReplica(id, LostReplica.Cause.DISK, 0, END));
+        world.start(1, LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, 0, END));
 
         startWithoutLog(1);
         startWithLog(1, END);
@@ -95,7 +96,7 @@ class MissingLogElectionTest {
         world.fence(1, 2, 3);
         startWithoutLog(1);
         for (int broker : List.of(2, 3)) {
-            world.start(broker, new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, END - 5));
+            world.start(broker, LostReplica.withoutMissingLog(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, END - 5));
         }
         assertThat(partition().hasLeader()).isFalse();
 
@@ -136,7 +137,7 @@ class MissingLogElectionTest {
     }
 
     private void startWithLog(int broker, long logEndOffset) {
-        world.start(broker, new LostReplica(id, LostReplica.Cause.RESTART, 0, logEndOffset));
+        world.start(broker, LostReplica.withoutMissingLog(id, LostReplica.Cause.RESTART, 0, logEndOffset));
     }
 
     private Optional<PartitionWaitReason> waitReason() {

@@ -208,11 +208,11 @@ class PowerLossElectionTest {
     }
 
     private LostReplica tail(long logEndOffset) {
-        return new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, logEndOffset);
+        return LostReplica.withoutMissingLog(id, LostReplica.Cause.UNFLUSHED_TAIL, 0, logEndOffset);
     }
 
     private LostReplica lostDisk() {
-        return new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
+        return LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0);
     }
 
     private PartitionImage partition() {

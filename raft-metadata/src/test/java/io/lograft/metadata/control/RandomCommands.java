@@ -91,7 +91,7 @@ public final class RandomCommands {
             return new MetadataCommand.DeleteTopic("topic-" + random.nextInt(8), Optional.empty());
         } else if (kind < 54) {
             return new MetadataCommand.AddPartitions(
-                    "topic-" + random.nextInt(8), random.nextInt(12), random.nextLong());
+                    "topic-" + random.nextInt(8), random.nextInt(12), random.nextLong(), 0);
         } else if (kind < 56) {
             return new MetadataCommand.AlterTopic(
                     "topic-" + random.nextInt(8),
@@ -123,7 +123,7 @@ public final class RandomCommands {
         } else if (kind == 114 && image.brokers().size() > 3) {
             return new MetadataCommand.ForgetBroker(broker(random, image));
         } else if (kind == 115) {
-            return new MetadataCommand.RaiseMetadataVersion(random.nextInt(1 + versionMax));
+            return new MetadataCommand.RaiseMetadataVersion(random.nextInt(1 + versionMax), false);
         } else if (kind == 116) {
             return placeTopic(random);
         } else if (kind == 117) {
@@ -274,7 +274,7 @@ public final class RandomCommands {
         return random.nextBoolean()
                 ? new MetadataCommand.PlaceTopic(createTopic(random), replicas)
                 : new MetadataCommand.PlacePartitions(
-                        new MetadataCommand.AddPartitions("topic-" + random.nextInt(8), random.nextInt(6), 0),
+                        new MetadataCommand.AddPartitions("topic-" + random.nextInt(8), random.nextInt(6), 0, 0),
                         replicas);
     }
 
@@ -292,7 +292,8 @@ public final class RandomCommands {
                 new TopicDefaults(2, 3, 2, random.nextBoolean() ? FlushMode.OS : FlushMode.COMMIT),
                 random.nextLong(),
                 false,
-                random.nextInt(10) == 0);
+                random.nextInt(10) == 0,
+                false);
     }
 
     private static BrokerRef broker(Random random, ClusterImage image) {

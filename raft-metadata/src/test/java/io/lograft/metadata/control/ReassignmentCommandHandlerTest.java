@@ -11,6 +11,7 @@ import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
@@ -67,7 +68,8 @@ final class ReassignmentCommandHandlerTest {
         assertThat(partition().replicaIds()).isEqualTo(ids(1, 2, 3, 4, 5));
         assertThat(partition().isr()).isEqualTo(ids(1, 2, 3));
         assertThat(partition().leaderEpoch()).isEqualTo(epoch);
-        assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 5, 2), ids(4, 5), 0));
+        assertThat(partition().reassignment())
+                .contains(new Reassignment(ids(4, 5, 2), ids(4, 5), 0, MoveReason.OPERATOR));
         assertThat(partition().isUnderReplicated()).isFalse();
         propose(1, 2, 3, 4);
         assertThat(partition().reassignment()).isPresent();
@@ -262,11 +264,12 @@ final class ReassignmentCommandHandlerTest {
                     new TreeMap<>(Map.of(key, Long.toString(rate))),
                     new TreeSet<>(),
                     false));
-            assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 2, 3), ids(4), rate));
+            assertThat(partition().reassignment())
+                    .contains(new Reassignment(ids(4, 2, 3), ids(4), rate, MoveReason.OPERATOR));
         }
         world.submit(new MetadataCommand.AlterSettings(
                 SettingsOwner.ALL_BROKERS, new TreeMap<>(), new TreeSet<>(List.of(key)), false));
-        assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 2, 3), ids(4), 0));
+        assertThat(partition().reassignment()).contains(new Reassignment(ids(4, 2, 3), ids(4), 0, MoveReason.OPERATOR));
     }
 
     @Test
@@ -275,7 +278,7 @@ final class ReassignmentCommandHandlerTest {
         reassign(4, 2, 3);
         assertThat(reassign(9, false, 5, 2, 3).isOk()).isTrue();
         assertThat(partition().replicaIds()).isEqualTo(ids(1, 2, 3, 5));
-        assertThat(partition().reassignment()).contains(new Reassignment(ids(5, 2, 3), ids(5), 9));
+        assertThat(partition().reassignment()).contains(new Reassignment(ids(5, 2, 3), ids(5), 9, MoveReason.OPERATOR));
         int epoch = partition().leaderEpoch();
         assertThat(reassign(7, false, 5, 2, 3).isOk()).isTrue();
         assertThat(partition().reassignment().orElseThrow().throttleBytesPerSecond())
@@ -297,7 +300,7 @@ final class ReassignmentCommandHandlerTest {
     void aReassignmentWaitsForATargetReplicaThatCanLead() {
         topicOfThree();
         reassign(4);
-        world.submit(new DrainBroker(world.ref(4)));
+        world.submit(DrainBroker.forShutdown(world.ref(4)));
         assertThat(world.propose(world.proposal(id, 1, 2, 3, 4)).error()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
         assertThat(partition().replicaIds()).isEqualTo(ids(1, 2, 3, 4));
         world.start(4);
@@ -315,7 +318,7 @@ final class ReassignmentCommandHandlerTest {
         MetadataCommandReply fenced = reassign(1, 4);
         assertThat(fenced.error()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
         assertThat(fenced.message()).isEqualTo("orders-0: broker 4 is fenced, so no replica can be created there");
-        world.submit(new DrainBroker(world.ref(5)));
+        world.submit(DrainBroker.forShutdown(world.ref(5)));
         assertThat(reassign(1, 5).message()).contains("broker 5 is draining");
         assertThat(partition().replicaIds()).isEqualTo(ids(1, 2, 3));
     }

@@ -111,7 +111,7 @@ class RestartElectionTest {
 
         world.fence(1, 2);
         for (int broker = 1; broker <= 3; broker++) {
-            world.start(broker, new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
+            world.start(broker, LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0));
         }
         assertThat(newReason(waits)).containsExactly(PartitionWaitReason.WAITING_FOR_OPERATOR);
     }
@@ -126,7 +126,7 @@ class RestartElectionTest {
     @Test
     void aReplicaThatKnowsOfItsLossIsNoSpare() {
         world.fence(1, 2, 3);
-        world.start(1, new LostReplica(id, LostReplica.Cause.DISK, 0, COMMITTED_END));
+        world.start(1, LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, 0, COMMITTED_END));
         restart(2, SHORT_END);
 
         assertThat(partition().hasLeader()).isFalse();
@@ -137,7 +137,7 @@ class RestartElectionTest {
         world.fence(3);
         world.propose(world.proposal(id, 1, 2));
         world.fence(1, 2);
-        world.start(1, new LostReplica(id, LostReplica.Cause.DISK, -1, 0));
+        world.start(1, LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0));
 
         restart(2, COMMITTED_END);
 
@@ -183,7 +183,9 @@ class RestartElectionTest {
     void aWinnersLaterAppendsDoNotOutrankCommittedRecords() {
         electAfterWait(1);
         world.start(
-                1, new LostReplica(id, LostReplica.Cause.RESTART, partition().leaderEpoch(), SHORT_END + 1));
+                1,
+                LostReplica.withoutMissingLog(
+                        id, LostReplica.Cause.RESTART, partition().leaderEpoch(), SHORT_END + 1));
 
         restart(2, COMMITTED_END);
 
@@ -214,7 +216,7 @@ class RestartElectionTest {
                 new EpochGap(0, 2)));
         world.fence(1, 2, 3);
 
-        world.start(1, new LostReplica(id, LostReplica.Cause.RESTART, 1, SHORT_END));
+        world.start(1, LostReplica.withoutMissingLog(id, LostReplica.Cause.RESTART, 1, SHORT_END));
         restart(2, COMMITTED_END);
         restart(3, COMMITTED_END);
 
@@ -283,7 +285,7 @@ class RestartElectionTest {
     }
 
     private void restart(int broker, long logEndOffset) {
-        world.start(broker, new LostReplica(id, LostReplica.Cause.RESTART, 0, logEndOffset));
+        world.start(broker, LostReplica.withoutMissingLog(id, LostReplica.Cause.RESTART, 0, logEndOffset));
     }
 
     private PartitionImage partition() {

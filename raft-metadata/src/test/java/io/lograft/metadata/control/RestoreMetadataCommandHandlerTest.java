@@ -31,7 +31,7 @@ final class RestoreMetadataCommandHandlerTest {
 
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         finishLastUpload(id);
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", 0, false)));
 
         assertThat(world.partition(id).replicas())
                 .hasSize(3)
@@ -46,7 +46,7 @@ final class RestoreMetadataCommandHandlerTest {
         PartitionId id = world.topic("orders", 1, 3, Map.of("remote.storage.enable", "true"));
         world.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", 7_000)));
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", 7_000, false)));
         world.submit(new MetadataCommand.AlterTopic(
                 "orders", new TreeMap<>(Map.of("retention.ms", "5000")), new TreeSet<>(), false));
 
@@ -58,7 +58,7 @@ final class RestoreMetadataCommandHandlerTest {
     void aPartitionThatIsAddedAfterARestoreCountsFormerEpochsAsLost() {
         PartitionId first = restoreWithLoss(MetadataVersion.LATEST);
 
-        world.submit(new MetadataCommand.AddPartitions("orders", 2, 0));
+        world.submit(new MetadataCommand.AddPartitions("orders", 2, 0, 0));
 
         PartitionImage added = world.partition(new PartitionId(first.topic(), 1));
         assertThat(added.lastUncleanEpoch())
@@ -71,7 +71,7 @@ final class RestoreMetadataCommandHandlerTest {
     void theUncleanEpochOfAnAddedPartitionWaitsForItsMetadataVersion() {
         PartitionId first = restoreWithLoss(7);
 
-        world.submit(new MetadataCommand.AddPartitions("orders", 2, 0));
+        world.submit(new MetadataCommand.AddPartitions("orders", 2, 0, 0));
 
         PartitionImage added = world.partition(new PartitionId(first.topic(), 1));
         assertThat(added.leaderEpoch()).isPositive();
@@ -141,8 +141,8 @@ final class RestoreMetadataCommandHandlerTest {
         world.useVersion(6);
         PartitionId older = deleteOrders();
         PartitionId newer = deleteOrders();
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0)));
-        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(newer.topic(), 0, "", 0, false)));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, false));
 
         assertThat(exchange(older).message()).contains("--as NEW");
     }
@@ -162,7 +162,8 @@ final class RestoreMetadataCommandHandlerTest {
         world.useVersion(7);
         PartitionId deleted = deleteOrders();
 
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0)));
+        world.submit(
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted.topic(), 0, "", 0, false)));
         assertThat(world.image().topic("orders").orElseThrow().incarnation()).isZero();
     }
 
@@ -170,8 +171,8 @@ final class RestoreMetadataCommandHandlerTest {
     private PartitionId restoreWithLoss(int laterVersion) {
         world.useVersion(6);
         PartitionId id = deleteOrders();
-        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0)));
-        world.submit(new MetadataCommand.RaiseMetadataVersion(laterVersion));
+        world.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id.topic(), 0, "", 0, false)));
+        world.submit(new MetadataCommand.RaiseMetadataVersion(laterVersion, false));
         return id;
     }
 

@@ -56,7 +56,7 @@ final class ClusterImageTest {
         PartitionRecord good = partition(A, 0);
         ClusterImage changed = image.apply(
                 6,
-                List.of(new PartitionRecord(
+                List.of(PartitionRecord.unpinned(
                         good.id(), good.replicas(), List.of(), List.of(), List.of(), -1, 3, 9, -1, Optional.empty())));
         assertThat(image.underReplicatedCount()).isZero();
         assertThat(changed.underReplicatedCount()).isEqualTo(1);
@@ -71,8 +71,8 @@ final class ClusterImageTest {
         ClusterImage changed = image.apply(
                 6,
                 List.of(
-                        new TopicRecord(probe, name, 1, FlushMode.COMMIT, new TreeMap<>(), true),
-                        new PartitionRecord(
+                        TopicRecord.neverRestored(probe, name, 1, FlushMode.COMMIT, new TreeMap<>(), true),
+                        PartitionRecord.unpinned(
                                 good.id(),
                                 good.replicas(),
                                 List.of(),
@@ -139,11 +139,11 @@ final class ClusterImageTest {
     }
 
     private static TopicRecord topic(TopicId id, String name) {
-        return new TopicRecord(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false);
+        return TopicRecord.neverRestored(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false);
     }
 
     private static PartitionRecord partition(TopicId topic, int number) {
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 new PartitionId(topic, number),
                 List.of(new ReplicaAssignment(new BrokerId(1), DirectoryId.UNASSIGNED)),
                 List.of(new BrokerId(1)),

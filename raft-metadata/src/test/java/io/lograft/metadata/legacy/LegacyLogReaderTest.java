@@ -51,12 +51,14 @@ final class LegacyLogReaderTest {
     void theElectionAfterARestoreKeepsTheBestReplicaFromVersion7On(int version, int replicaCount) {
         PartitionId id = beginMove(version);
         ClusterImage image = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
-        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("test-cluster", version)));
+        image = image.apply(
+                image.index() + 1, List.of(new MetadataRecord.ClusterRecord("test-cluster", version, false, false)));
         image = after(image, MetadataWorld.registration(1, "test-cluster", MetadataWorld.directory(1), true));
         BrokerRef first = image.brokers().get(new BrokerId(1)).ref();
         image = after(
                 image,
-                new MetadataCommand.UnfenceBroker(first, List.of(new LostReplica(id, LostReplica.Cause.DISK, 0, 5))));
+                new MetadataCommand.UnfenceBroker(
+                        first, List.of(LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, 0, 5))));
 
         image = after(image, new MetadataCommand.ElectLeaders(List.of(id), PartitionElectionKind.UNCLEAN));
 

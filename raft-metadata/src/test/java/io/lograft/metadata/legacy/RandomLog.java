@@ -33,6 +33,7 @@ import io.lograft.model.FlushMode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -111,7 +112,7 @@ final class RandomLog {
             if (step == restoreStep) {
                 restoreBackup();
             }
-            append(step == steps / 2 ? new MetadataCommand.RaiseMetadataVersion(version) : next());
+            append(step == steps / 2 ? new MetadataCommand.RaiseMetadataVersion(version, false) : next());
         }
     }
 
@@ -214,7 +215,7 @@ final class RandomLog {
                 any(image.topics())
                         .<MetadataCommand>map(topic -> new MetadataCommand.PlacePartitions(
                                 new MetadataCommand.AddPartitions(
-                                        topic.name(), topic.partitions().size() + 1, 0),
+                                        topic.name(), topic.partitions().size() + 1, 0, 0),
                                 List.of(chosen)))
                         .orElseGet(this::create);
             default -> create();
@@ -236,6 +237,7 @@ final class RandomLog {
                 new TopicDefaults(2, 3, 2, mode),
                 random.nextLong(),
                 random.nextInt(60) == 0,
+                false,
                 false);
     }
 
@@ -357,7 +359,7 @@ final class RandomLog {
                             return new RestoreStep.AdoptReplicas(
                                     broker,
                                     MetadataWorld.directory(broker.value()),
-                                    List.of(new LostReplica(id, LostReplica.Cause.DISK, 1, 5)));
+                                    List.of(LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, 1, 5)));
                         }));
             default ->
                 any(image.remote().deletedTopics().keySet())
@@ -381,12 +383,16 @@ final class RandomLog {
                         topic.defaults().flushMode(),
                         topic.configs(),
                         false,
-                        has(7) ? growth.withGaps(1, _ -> manyGaps()) : growth),
+                        has(7) ? growth.withGaps(1, _ -> manyGaps()) : growth,
+                        0,
+                        0),
                 topic.partitionCount(),
                 2,
                 0,
                 false,
-                7);
+                7,
+                BigInteger.ZERO,
+                false);
     }
 
     private Optional<? extends MetadataCommand> upload() {

@@ -185,6 +185,7 @@ class RackRuleTest {
                 TopicDefaults.STANDARD,
                 seed,
                 false,
+                false,
                 false));
     }
 

@@ -76,7 +76,7 @@ final class TopicPlacementTest {
     void fencedAndDrainingBrokersGetNothing() {
         MetadataWorld world = MetadataWorld.withBrokers(4);
         world.fence(2);
-        world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
+        world.submit(MetadataCommand.DrainBroker.forShutdown(world.ref(3)));
         assertThat(TopicPlacement.candidates(world.image()).stream().map(broker -> broker.id()))
                 .isEqualTo(ids(1, 4));
         world.topic("orders", 5, 2, Map.of());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterRestartGate.LastEntry;
@@ -101,7 +102,7 @@ final class FaultyQuorum implements AutoCloseable {
 
     private MetadataCommand nextCommand() {
         BrokerId broker = new BrokerId(++lastCommand);
-        return new MetadataCommand.RegisterBroker(
+        return MetadataCommandFixture.registerBroker(
                 broker, new UUID(7, lastCommand), "", new BrokerAddress("host" + broker, 7400, ""), List.of(), false);
     }
 

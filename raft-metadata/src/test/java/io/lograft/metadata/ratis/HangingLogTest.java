@@ -19,7 +19,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("slow")
 final class HangingLogTest {
     private static final String WRITER_STARTS = "SegmentedRaftLogWorker.runWorker";
-    private static final QuorumTimings TIMINGS = new QuorumTimings(400, 800, 100, 2_000, 3_000, 10_000, 600_000);
+    private static final QuorumTimings TIMINGS =
+            new QuorumTimings(400, 800, 100, 2_000, 3_000, 10_000, 600_000, 10_000);
 
     private final Map<Integer, CompletableFuture<Void>> disks =
             Map.of(1, new CompletableFuture<>(), 2, new CompletableFuture<>(), 3, new CompletableFuture<>());

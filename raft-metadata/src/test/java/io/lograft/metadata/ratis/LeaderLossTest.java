@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LeaderLossTest {
     private static final QuorumTimings TIMINGS =
-            new QuorumTimings(600_000, 700_000, 600_000, 700_000, 60_000, 1_000, 600_000);
+            new QuorumTimings(600_000, 700_000, 600_000, 700_000, 60_000, 1_000, 600_000, 10_000);
     private static final QuorumTimings FIRST_LEADER =
-            new QuorumTimings(600_000, 700_000, 1_000, 1_500, 60_000, 1_000, 600_000);
+            new QuorumTimings(600_000, 700_000, 1_000, 1_500, 60_000, 1_000, 600_000, 10_000);
 
     @TempDir
     private Path dir;

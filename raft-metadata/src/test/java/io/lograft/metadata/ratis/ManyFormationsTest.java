@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ManyFormationsTest {
     private static final int STARTS = Integer.getInteger("formation.starts", TestSize.of(1, 2));
     private static final QuorumConfig.Limits LIMITS = new QuorumConfig.Limits(20_000, 4 << 20, 256);
-    private static final QuorumTimings AT_ONCE = new QuorumTimings(400, 800, 100, 105, 10_000, 10_000, 600_000);
+    private static final QuorumTimings AT_ONCE = new QuorumTimings(400, 800, 100, 105, 10_000, 10_000, 600_000, 10_000);
 
     @TempDir
     private Path dir;

@@ -106,6 +106,7 @@ class MetadataBackupTest {
                 TopicDefaults.STANDARD,
                 0,
                 true,
+                false,
                 false));
         assertThat(world.topic(InternalTopic.SCHEMAS.topicName())).isPresent();
         assertThat(dueJumpsAfterRestore()).contains(1);
@@ -133,7 +134,7 @@ class MetadataBackupTest {
         MetadataCommand found = new MetadataCommand.RestoreFromStorage(new RestoreStep.AdoptReplicas(
                 present.id(),
                 present.directories().usable().getFirst(),
-                List.of(new LostReplica(single, LostReplica.Cause.DISK, 2, 90))));
+                List.of(LostReplica.withoutMissingLog(single, LostReplica.Cause.DISK, 2, 90))));
 
         image = after(image, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(found)));
         image = after(image, new MetadataCommand.UnfenceBroker(present.ref(), List.of()));
@@ -141,7 +142,7 @@ class MetadataBackupTest {
                 image,
                 new MetadataCommand.UnfenceBroker(
                         image.broker(former).orElseThrow().ref(),
-                        List.of(new LostReplica(single, LostReplica.Cause.DISK, -1, 0))));
+                        List.of(LostReplica.withoutMissingLog(single, LostReplica.Cause.DISK, -1, 0))));
         assertThat(image.hostedPartition(single).orElseThrow().hasLeader()).isFalse();
         image = after(image, new MetadataCommand.ElectLeaders(List.of(single), PartitionElectionKind.UNCLEAN));
 
@@ -185,7 +186,7 @@ class MetadataBackupTest {
         MetadataCommand letIn = new MetadataCommand.UnfenceBroker(
                 image.broker(broker).orElseThrow().ref(),
                 both.stream()
-                        .map(id -> new LostReplica(id, LostReplica.Cause.DISK, 0, 9))
+                        .map(id -> LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, 0, 9))
                         .toList());
         image = after(image, letIn);
         assertThat(MetadataBackupRestorer.awaitsResume(image)).isTrue();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -36,7 +37,7 @@ final class MetadataQuorumTest {
     private Path dir;
 
     private static MetadataCommand.RegisterBroker register(int id) {
-        return new MetadataCommand.RegisterBroker(
+        return MetadataCommandFixture.registerBroker(
                 new BrokerId(id), new UUID(7, id), "", new BrokerAddress("host" + id, 7400, ""), List.of(), false);
     }
 
@@ -308,7 +309,7 @@ final class MetadataQuorumTest {
 
     @Test
     void voterWithoutAMajorityGivesUpItsCommands() throws Exception {
-        QuorumTimings timings = new QuorumTimings(400, 800, 100, 250, 1_000, 10_000, 600_000);
+        QuorumTimings timings = new QuorumTimings(400, 800, 100, 250, 1_000, 10_000, 600_000, 10_000);
         try (TestVoters voters = new TestVoters(dir, 3, timings, LIMITS)) {
             voters.startAll();
             int leader = voters.awaitController();
@@ -328,7 +329,7 @@ final class MetadataQuorumTest {
     @Test
     void everyBarrierNeedsAMajorityAndWritesNothing() throws Exception {
         // The leader keeps its role for seconds without its followers, and writes no periodic no-op.
-        QuorumTimings timings = new QuorumTimings(2_000, 4_000, 100, 1_000, 10_000, 600_000, 600_000);
+        QuorumTimings timings = new QuorumTimings(2_000, 4_000, 100, 1_000, 10_000, 600_000, 600_000, 10_000);
         try (TestVoters voters = new TestVoters(dir, 3, timings, LIMITS)) {
             voters.startAll();
             int leader = voters.awaitController();

@@ -123,7 +123,7 @@ final class TestVoters implements AutoCloseable {
     }
 
     private QuorumConfig config(int id, QuorumTimings own) {
-        return new QuorumConfig(addresses.get(id - 1), addresses, dir(id), "127.0.0.1", own, limits);
+        return new QuorumConfig(addresses.get(id - 1), addresses, dir(id), "127.0.0.1", own, limits, Optional.empty());
     }
 
     MetadataQuorum start(int id) throws IOException {

@@ -3,7 +3,7 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandFixture;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class VoterMembershipTest {
     /** Long ones, so that a machine that stands still for a moment causes no election that nobody asked for. */
-    private static final QuorumTimings TIMINGS = new QuorumTimings(2_000, 4_000, 100, 250, 30_000, 10_000, 600_000);
+    private static final QuorumTimings TIMINGS =
+            new QuorumTimings(2_000, 4_000, 100, 250, 30_000, 10_000, 600_000, 10_000);
 
     private static final QuorumConfig.Limits LIMITS = new QuorumConfig.Limits(50, 8 << 10, 256);
 
@@ -30,7 +31,7 @@ final class VoterMembershipTest {
     private Path dir;
 
     private static void write(MetadataQuorum quorum, int id) throws Exception {
-        MetadataCommandReply reply = quorum.submit(new MetadataCommand.RegisterBroker(
+        MetadataCommandReply reply = quorum.submit(MetadataCommandFixture.registerBroker(
                         new BrokerId(id),
                         new UUID(7, id),
                         "",

@@ -71,6 +71,6 @@ class MirrorClientConfigReaderTest {
     }
 
     private static Mirror.Source source(String file) {
-        return new Mirror.Source("127.0.0.1:1", file, "");
+        return new Mirror.Source("127.0.0.1:1", file, "", "");
     }
 }

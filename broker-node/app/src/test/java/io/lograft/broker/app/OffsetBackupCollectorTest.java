@@ -91,7 +91,8 @@ final class OffsetBackupCollectorTest {
     @Test
     void anOffsetFromBeforeARestoreSkipsNoNewRecord() {
         broker.deleteTopic();
-        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0)));
+        broker.submit(
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0, "", 0, false)));
 
         assertThat(saved(firstEpoch)).isEqualTo(8);
         assertThat(saved(leaderEpoch())).isEqualTo(12);
@@ -100,7 +101,8 @@ final class OffsetBackupCollectorTest {
     @Test
     void aCommitThatArrivesAfterARestoreStandsOnlyForTheRecordsOfItsEpoch() {
         broker.deleteTopic();
-        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0)));
+        broker.submit(
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0, "", 0, false)));
 
         assertThat(savedOfGroup(firstEpoch)).isEqualTo(8);
         assertThat(savedOfGroup(leaderEpoch())).isEqualTo(12);

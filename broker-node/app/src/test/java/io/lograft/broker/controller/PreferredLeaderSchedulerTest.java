@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.metadata.command.IsrProposal;
+import io.lograft.broker.app.services.IsrProposalFixture;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.BrokerImage;
@@ -43,7 +43,7 @@ class PreferredLeaderSchedulerTest {
         ClusterImage image = cluster.image();
         TopicImage topic = image.topic("orders").orElseThrow();
         cluster.carryOut(new MetadataCommand.AlterIsr(topic.partitions().stream()
-                .map(partition -> new IsrProposal(
+                .map(partition -> IsrProposalFixture.proposal(
                         new PartitionId(topic.id(), partition.partition()),
                         image.broker(new BrokerId(partition.leader()))
                                 .orElseThrow()

@@ -562,7 +562,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     void drain(SessionStreamToBroker peer) {
         LOG.info("broker {} is about to stop", peer.ref());
-        submitOrWarn(new MetadataCommand.DrainBroker(peer.ref()));
+        submitOrWarn(MetadataCommand.DrainBroker.forShutdown(peer.ref()));
     }
 
     /** A session's stream is gone. */

@@ -49,7 +49,7 @@ final class MetadataVersionUpgrader {
                                 + "=false. When you no longer need to roll back, run: lograft metadata upgrade"));
         if (reason.isEmpty()) {
             LOG.info("raising the metadata version from {} to {}", present, MetadataVersion.LATEST);
-            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, false));
         } else if (!reason.equals(loggedReason)) {
             LOG.info("the metadata version stays at {}, because {}", present, reason.get());
         }
@@ -76,7 +76,7 @@ final class MetadataVersionUpgrader {
                 .filter(why -> version > controller.image().metadataVersion())
                 .map(why -> CompletableFuture.completedFuture(
                         MetadataCommandReply.refused(ErrorCode.UNSUPPORTED_VERSION, why)))
-                .orElseGet(() -> controller.submit(new MetadataCommand.RaiseMetadataVersion(version)));
+                .orElseGet(() -> controller.submit(new MetadataCommand.RaiseMetadataVersion(version, false)));
     }
 
     private Optional<String> blockedReason(int version) {

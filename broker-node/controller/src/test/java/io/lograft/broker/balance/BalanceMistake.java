@@ -1,8 +1,10 @@
 package io.lograft.broker.balance;
 
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,7 +54,10 @@ enum BalanceMistake {
                                                 one.leaderEpoch(),
                                                 one.partitionEpoch(),
                                                 one.lastUncleanEpoch(),
-                                                one.reassignment())
+                                                one.reassignment(),
+                                                false,
+                                                FlushMode.COMMIT,
+                                                EpochGap.NONE)
                                         .toRecord(topic.id()))));
             default -> {}
         }

@@ -198,7 +198,7 @@ final class BalanceSimulationTest {
     private static ClusterImage largeCluster() {
         List<MetadataRecord> records = new ArrayList<>(List.of(Founding.record("large")));
         for (int id = 1; id <= 100; id++) {
-            records.add(new MetadataRecord.BrokerRecord(
+            records.add(MetadataRecordFixture.broker(
                     id(id),
                     1,
                     new UUID(1, id),
@@ -213,14 +213,14 @@ final class BalanceSimulationTest {
         for (int number = 0; number < 100_000; number++) {
             PartitionId partition = new PartitionId(new TopicId(1, number / 100), number % 100);
             if (partition.partition() == 0) {
-                records.add(new MetadataRecord.TopicRecord(
+                records.add(MetadataRecord.TopicRecord.neverRestored(
                         partition.topic(), "t" + number, 2, FlushMode.COMMIT, new TreeMap<>(), false));
             }
             List<BrokerId> brokers = ids(1 + number % 99, 1 + (number + 1) % 99, 1 + (number + 2) % 99);
             List<ReplicaAssignment> replicas = brokers.stream()
                     .map(broker -> new ReplicaAssignment(broker, directory(broker)))
                     .toList();
-            records.add(new MetadataRecord.PartitionRecord(
+            records.add(MetadataRecord.PartitionRecord.unpinned(
                     partition,
                     replicas,
                     brokers,

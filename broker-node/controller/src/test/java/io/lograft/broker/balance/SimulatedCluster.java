@@ -10,7 +10,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -117,7 +116,7 @@ final class SimulatedCluster {
 
     /** The first half of a start. The broker is still fenced. */
     void register(int id) {
-        submit(new MetadataCommand.RegisterBroker(
+        submit(MetadataCommandFixture.registerBroker(
                 id(id),
                 new UUID(id, image.index()),
                 "",
@@ -132,7 +131,7 @@ final class SimulatedCluster {
     }
 
     void stop(int id) {
-        submit(new MetadataCommand.DrainBroker(broker(id).ref()));
+        submit(MetadataCommand.DrainBroker.forShutdown(broker(id).ref()));
         kill(id);
     }
 
@@ -180,6 +179,7 @@ final class SimulatedCluster {
                                 new TreeMap<>(),
                                 TopicDefaults.STANDARD,
                                 random.nextLong(),
+                                false,
                                 false,
                                 false))
                         .message())
@@ -278,7 +278,7 @@ final class SimulatedCluster {
         List<BrokerRef> members = Stream.concat(partition.isr().stream(), Stream.of(broker))
                 .map(member -> image.brokers().get(member).ref())
                 .toList();
-        submit(new MetadataCommand.AlterIsr(List.of(new IsrProposal(
+        submit(new MetadataCommand.AlterIsr(List.of(IsrProposalFixture.proposal(
                 id, broker(partition.leader()).ref(), partition.leaderEpoch(), partition.partitionEpoch(), members))));
     }
 

@@ -2,10 +2,10 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.balance.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
@@ -303,7 +303,7 @@ final class BrokerLivenessTrackerTest {
     private void put(BrokerRef ref, boolean fenced, boolean draining) {
         image = image.apply(
                 image.index() + 1,
-                List.of(new MetadataRecord.BrokerRecord(
+                List.of(MetadataRecordFixture.broker(
                         ref.id(),
                         ref.epoch(),
                         new UUID(1, ref.epoch()),

@@ -8,6 +8,8 @@ import io.lograft.access.RoleMember;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.balance.ClusterBalancer;
+import io.lograft.broker.balance.IsrProposalFixture;
+import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
@@ -16,7 +18,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
-import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -132,7 +133,7 @@ final class ControllerGrowthTest {
     }
 
     private void start(BrokerId id) {
-        submit(new MetadataCommand.RegisterBroker(
+        submit(MetadataCommandFixture.registerBroker(
                 id, new UUID(nowMs, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(ref(id), List.of()));
     }
@@ -149,7 +150,7 @@ final class ControllerGrowthTest {
 
     private void joinIsr(List<BrokerId> members) {
         PartitionImage partition = orders();
-        submit(new MetadataCommand.AlterIsr(List.of(new IsrProposal(
+        submit(new MetadataCommand.AlterIsr(List.of(IsrProposalFixture.proposal(
                 ORDERS,
                 ref(new BrokerId(partition.leader())),
                 partition.leaderEpoch(),

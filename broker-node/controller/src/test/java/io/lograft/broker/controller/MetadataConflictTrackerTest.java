@@ -3,6 +3,7 @@ package io.lograft.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
@@ -40,12 +41,12 @@ final class MetadataConflictTrackerTest {
     void formCluster() {
         Founding.commands("cluster").forEach(this::apply);
         for (BrokerId id : List.of(ONE, TWO)) {
-            apply(new MetadataCommand.RegisterBroker(
+            apply(MetadataCommandFixture.registerBroker(
                     id, new UUID(1, id.value()), "cluster", new BrokerAddress("host" + id, 1, ""), List.of(), true));
             apply(new MetadataCommand.UnfenceBroker(new BrokerRef(id, image.index()), List.of()));
         }
         apply(new MetadataCommand.CreateTopic(
-                new TopicId(1, 1), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                new TopicId(1, 1), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
     }
 
     private void apply(MetadataCommand command) {

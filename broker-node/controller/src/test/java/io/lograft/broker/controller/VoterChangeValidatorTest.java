@@ -2,6 +2,7 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.balance.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -40,7 +41,7 @@ final class VoterChangeValidatorTest {
 
     private static ClusterImage image(boolean isFenced, int... brokers) {
         List<MetadataRecord> records = Arrays.stream(brokers)
-                .mapToObj(id -> (MetadataRecord) new MetadataRecord.BrokerRecord(
+                .mapToObj(id -> (MetadataRecord) MetadataRecordFixture.broker(
                         new BrokerId(id),
                         id,
                         new UUID(0, id),

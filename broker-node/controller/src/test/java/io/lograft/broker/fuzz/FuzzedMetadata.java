@@ -1,6 +1,7 @@
 package io.lograft.broker.fuzz;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
@@ -39,7 +40,7 @@ public final class FuzzedMetadata {
     public FuzzedMetadata() {
         apply(List.of(Founding.record(CLUSTER)));
         for (BrokerId id : List.of(SELF, OTHER)) {
-            submit(new MetadataCommand.RegisterBroker(
+            submit(MetadataCommandFixture.registerBroker(
                     id, new UUID(0, id.value()), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
             submit(new MetadataCommand.UnfenceBroker(image.brokers().get(id).ref(), List.of()));
         }
@@ -62,6 +63,7 @@ public final class FuzzedMetadata {
                 ConfiguredTopicDefaults.STANDARD.resolve(image),
                 0,
                 isInternal,
+                false,
                 false));
         FuzzChecks.check(image.topic(id).isPresent(), "topic " + name);
     }

@@ -3,6 +3,7 @@ package io.lograft.broker.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.broker.health.BrokerHealthSample.OfCommits;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import io.lograft.broker.health.BrokerHealthSample.OfLinks;
@@ -44,7 +45,7 @@ final class BrokerHealthEvaluatorTest {
         image = ClusterImage.empty();
         Founding.commands("test").forEach(this::submit);
         for (int id = 1; id <= 3; id++) {
-            submit(new MetadataCommand.RegisterBroker(
+            submit(MetadataCommandFixture.registerBroker(
                     new BrokerId(id),
                     new UUID(0, id),
                     "test",

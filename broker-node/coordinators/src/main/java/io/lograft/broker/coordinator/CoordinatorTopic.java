@@ -147,6 +147,7 @@ public final class CoordinatorTopic {
                         : usual,
                 random.nextLong(),
                 true,
+                false,
                 false);
         // Two brokers may race to create the topic, so "already exists" is a success.
         return controller

@@ -53,15 +53,15 @@ final class CoordinatorTopicTest {
 
         assertThat(createAsUser(2).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
         assertThat(delete().error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(submit(new MetadataCommand.AddPartitions(NAME, 9, 7)).message())
+        assertThat(submit(new MetadataCommand.AddPartitions(NAME, 9, 7, 0)).message())
                 .contains("transactional ids would move");
     }
 
     @Test
     void aUsersTopicOfThatNameStaysOrdinaryAndBlocksTransactionsUntilItIsDeleted() {
 
-        metadata.apply(List.of(
-                new MetadataRecord.TopicRecord(new TopicId(1, 1), NAME, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
+        metadata.apply(List.of(MetadataRecord.TopicRecord.neverRestored(
+                new TopicId(1, 1), NAME, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
 
         assertThat(CoordinatorTopic.in(metadata.image(), InternalTopic.TRANSACTIONS))
                 .isEmpty();
@@ -79,7 +79,7 @@ final class CoordinatorTopicTest {
 
     private MetadataCommandReply createAsUser(long id) {
         return submit(new MetadataCommand.CreateTopic(
-                new TopicId(id, id), NAME, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                new TopicId(id, id), NAME, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
     }
 
     private MetadataCommandReply submit(MetadataCommand command) {

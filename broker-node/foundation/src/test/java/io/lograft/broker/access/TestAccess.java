@@ -5,6 +5,7 @@ import io.lograft.broker.Founding;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -58,14 +59,13 @@ public final class TestAccess implements Clock {
 
     public TopicId createTopic(String name) {
         TopicId id = new TopicId(1, image.index() + 1);
-        apply(List.of(new MetadataRecord.TopicRecord(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
+        apply(List.of(MetadataRecord.TopicRecord.neverRestored(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), false)));
         return id;
     }
 
     /** Gives the cluster a live broker. */
     public void startBroker(BrokerId id) {
-        decide(new MetadataCommand.RegisterBroker(
-                id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        decide(registerBroker(id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         decide(new MetadataCommand.UnfenceBroker(image.brokers().get(id).ref(), List.of()));
     }
 
@@ -99,5 +99,16 @@ public final class TestAccess implements Clock {
     @Override
     public long wallMs() {
         return System.currentTimeMillis() + passedMs;
+    }
+
+    /** Registers a broker whose configured directories are all usable. */
+    private static MetadataCommand.RegisterBroker registerBroker(
+            BrokerId id,
+            UUID incarnation,
+            String clusterId,
+            BrokerAddress address,
+            List<DirectoryId> directories,
+            boolean replaceLive) {
+        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

@@ -160,7 +160,9 @@ public final class MirrorAclChangePlanner {
                     followed.scope(),
                     new MetadataCommand.AlterAccess(entries(byPut.get(true)), entries(byPut.get(false))),
                     fingerprints(byPut.get(true)),
-                    fingerprints(byPut.get(false))));
+                    fingerprints(byPut.get(false)),
+                    0,
+                    0));
         }
         return changes;
     }

@@ -154,7 +154,9 @@ final class MirrorAclChangePlannerTest {
                 FollowedAccess.Scope.USERS,
                 new MetadataCommand.AlterAccess(put, remove),
                 List.of(),
-                List.of()));
+                List.of(),
+                0,
+                0));
     }
 
     private static StoredPassword password(Scram scram, int secret) {

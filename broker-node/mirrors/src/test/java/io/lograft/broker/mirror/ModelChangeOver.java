@@ -99,7 +99,7 @@ final class ModelChangeOver {
             change(new MirrorChange.LinkNew(
                     TopicLink.of(id, MIRROR, new TopicLink.Origin(id, List.of("source"))),
                     new MetadataCommand.CreateTopic(
-                            id, name, 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false)));
+                            id, name, 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false)));
         }
     }
 

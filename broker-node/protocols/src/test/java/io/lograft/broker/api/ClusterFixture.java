@@ -33,7 +33,7 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
     public ClusterFixture() {
         image = image.apply(1, List.of(Founding.record("cluster-a")));
         for (int id = 1; id <= 3; id++) {
-            carryOut(new MetadataCommand.RegisterBroker(
+            carryOut(MetadataCommandFixture.registerBroker(
                     new BrokerId(id), new UUID(0, id), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
             carryOut(new MetadataCommand.UnfenceBroker(
                     image.brokers().get(new BrokerId(id)).ref(), List.of()));
@@ -55,6 +55,7 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
                 ConfiguredTopicDefaults.STANDARD.resolve(image),
                 0,
                 false,
+                false,
                 false));
     }
 
@@ -66,11 +67,11 @@ public final class ClusterFixture implements ClusterState, MetadataCommandSubmit
     /** Restarts a broker, which reports an empty log of the first partition. */
     public void restart(int id, LostReplica.Cause cause) {
         BrokerId broker = new BrokerId(id);
-        carryOut(new MetadataCommand.RegisterBroker(
+        carryOut(MetadataCommandFixture.registerBroker(
                 broker, new UUID(1, id), "", new BrokerAddress("host-" + id, 7400, ""), List.of(), true));
         PartitionId partition = new PartitionId(image.topics().iterator().next().id(), 0);
         carryOut(new MetadataCommand.UnfenceBroker(
-                image.brokers().get(broker).ref(), List.of(new LostReplica(partition, cause, -1, 0))));
+                image.brokers().get(broker).ref(), List.of(LostReplica.withoutMissingLog(partition, cause, -1, 0))));
     }
 
     @Override

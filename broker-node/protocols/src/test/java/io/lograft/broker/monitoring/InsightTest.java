@@ -6,6 +6,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.Founding;
+import io.lograft.broker.api.MetadataCommandFixture;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.service.EffectiveSettingResolver;
@@ -47,7 +48,7 @@ class InsightTest {
     void form() {
         Founding.commands("cluster").forEach(this::submit);
         for (int id : List.of(1, 2)) {
-            submit(new MetadataCommand.RegisterBroker(
+            submit(MetadataCommandFixture.registerBroker(
                     new BrokerId(id),
                     new UUID(1, id),
                     "",
@@ -57,7 +58,7 @@ class InsightTest {
             submit(new MetadataCommand.UnfenceBroker(ref(id), List.of()));
         }
         submit(new MetadataCommand.CreateTopic(
-                ORDERS.topic(), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                ORDERS.topic(), "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
     }
 
     @Test
@@ -136,7 +137,7 @@ class InsightTest {
     void aRestartedReplicaIsLoggedAsDoubtful() {
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1), ref(2))));
         submit(new MetadataCommand.UnfenceBroker(
-                ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.RESTART, 0, 5))));
+                ref(1), List.of(LostReplica.withoutMissingLog(ORDERS, LostReplica.Cause.RESTART, 0, 5))));
 
         assertThat(eventLog.from(image.index()))
                 .extracting(EventLog.Entry::text)
@@ -147,7 +148,7 @@ class InsightTest {
     void anUncleanEpochIsLoggedEvenIfTheLeaderStays() {
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
         submit(new MetadataCommand.UnfenceBroker(
-                ref(1), List.of(new LostReplica(ORDERS, LostReplica.Cause.DISK, 0, 5))));
+                ref(1), List.of(LostReplica.withoutMissingLog(ORDERS, LostReplica.Cause.DISK, 0, 5))));
         submit(new MetadataCommand.ReportMissingRecords(
                 ORDERS, ref(1), image.partition(ORDERS).orElseThrow().leaderEpoch(), 5));
 

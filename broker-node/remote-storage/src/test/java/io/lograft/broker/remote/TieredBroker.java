@@ -238,7 +238,7 @@ public final class TieredBroker implements Clock {
         openDisk();
         apply(List.of(
                 Founding.record("cluster"),
-                new MetadataRecord.BrokerRecord(
+                MetadataRecordFixture.broker(
                         SELF.id(),
                         SELF.epoch(),
                         new UUID(1, 1),
@@ -247,7 +247,8 @@ public final class TieredBroker implements Clock {
                         false,
                         false,
                         SELF.epoch()),
-                new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.QUORUM, parse(settings), false),
+                MetadataRecord.TopicRecord.neverRestored(
+                        ORDERS.topic(), "orders", 1, FlushMode.QUORUM, parse(settings), false),
                 ledIn(0)));
         logs.start(newTaskRunner());
         settle();
@@ -458,7 +459,7 @@ public final class TieredBroker implements Clock {
     }
 
     private static MetadataRecord ledIn(int epoch) {
-        return new MetadataRecord.PartitionRecord(
+        return MetadataRecord.PartitionRecord.unpinned(
                 ORDERS,
                 List.of(new ReplicaAssignment(SELF.id(), DirectoryId.UNASSIGNED)),
                 List.of(SELF.id()),

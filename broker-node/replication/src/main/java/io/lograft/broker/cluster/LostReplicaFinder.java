@@ -139,7 +139,7 @@ public final class LostReplicaFinder {
         for (PartitionId id : damaged) {
             image.hostedPartition(id)
                     .filter(partition -> partition.countsInElections(self))
-                    .ifPresent(partition -> lost.add(new LostReplica(id, LostReplica.Cause.DISK, -1, 0)));
+                    .ifPresent(partition -> lost.add(LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0)));
         }
         return lost;
     }

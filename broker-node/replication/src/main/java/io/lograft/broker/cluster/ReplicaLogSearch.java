@@ -90,7 +90,7 @@ final class ReplicaLogSearch {
         }
         if (wasNeverCreated()) {
             // A log that cannot be read now is reported alike, so that any other log beats it.
-            return Optional.of(new LostReplica(id, causeOf(mayLackTail()), -1, 0));
+            return Optional.of(LostReplica.withoutMissingLog(id, causeOf(mayLackTail()), -1, 0));
         }
         List<Directory> elsewhere = candidates();
         return longest(elsewhere.stream().filter(this::wasMovedTo).toList())
@@ -104,7 +104,7 @@ final class ReplicaLogSearch {
         LogState log = source.recovered().get(id);
         if (log.lastEpoch() > partition.leaderEpoch()) {
             // Only a log without epoch marks opens with a damaged epoch, which would win any election.
-            return new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
+            return LostReplica.withoutMissingLog(id, LostReplica.Cause.DISK, -1, 0);
         }
         boolean isRepaired = source.damaged().contains(id);
         if (isRepaired || isHomeOldCopy() || !(homes.contains(source) || wasMovedTo(source))) {
@@ -209,7 +209,8 @@ final class ReplicaLogSearch {
 
     private ReplicaReport endIn(Directory directory) {
         LogState log = directory.recovered().get(id);
-        return new ReplicaReport(self, LostReplica.Cause.RESTART, log.lastEpoch(), log.logEndOffset());
+        return new ReplicaReport(
+                self, LostReplica.Cause.RESTART, log.lastEpoch(), log.logEndOffset(), Optional.empty());
     }
 
     private boolean hasLog(Directory directory) {

@@ -54,11 +54,11 @@ public record RestoredCopyReporter(LogDirectoryControllerLink controller, EventL
     private List<MetadataCommand> commands(Map<DirectoryId, RecoveredLogs> found, int number) {
         List<MetadataCommand> commands = new ArrayList<>();
         if (!controller.image().supports(Feature.COPY_RESTORES)) {
-            commands.add(new MetadataCommand.RaiseMetadataVersion(Feature.COPY_RESTORES.version()));
+            commands.add(new MetadataCommand.RaiseMetadataVersion(Feature.COPY_RESTORES.version(), false));
         }
         List<LostReplica> logs = found.values().stream()
                 .flatMap(directory -> directory.logs().entrySet().stream())
-                .map(log -> new LostReplica(
+                .map(log -> LostReplica.withoutMissingLog(
                         log.getKey(),
                         LostReplica.Cause.RESTART,
                         log.getValue().lastEpoch(),

@@ -65,7 +65,8 @@ public final class UnclaimedLogPreserver {
                 boolean hasItsName = image.nameOf(id).equals(log.name().toString())
                         || SealedNames.belongsTo(log.name().topic(), id.topic());
                 if (hasMoved && hasItsName) {
-                    moved.add(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
+                    moved.add(LostReplica.withoutMissingLog(
+                            id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
                 }
             });
             Function<List<LostReplica>, MetadataCommand> command = part ->

@@ -89,7 +89,8 @@ public final class MirrorStateAsTopicSettings {
                     TopicLink.State.valueOf(
                             settings.get(STATE).toUpperCase(Locale.ROOT).replace('-', '_')),
                     ends,
-                    new TopicLink.Findings(failures, new TreeMap<>(), times)));
+                    new TopicLink.Findings(failures, new TreeMap<>(), times),
+                    new TreeMap<>()));
         } catch (IllegalArgumentException foreign) {
             return Optional.empty();
         }

@@ -45,7 +45,16 @@ final class ProbeTopicPlanner {
                 Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.DELETE);
         return new MetadataCommand.PlaceTopic(
                 new MetadataCommand.CreateTopic(
-                        id, ProbeTopicNames.of(holder, id), 0, 0, new TreeMap<>(settings), defaults, 0, true, false),
+                        id,
+                        ProbeTopicNames.of(holder, id),
+                        0,
+                        0,
+                        new TreeMap<>(settings),
+                        defaults,
+                        0,
+                        true,
+                        false,
+                        false),
                 replicas);
     }
 

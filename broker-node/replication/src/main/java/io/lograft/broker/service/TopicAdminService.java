@@ -166,7 +166,8 @@ public final class TopicAdminService {
                 defaults(),
                 random.nextLong(),
                 false,
-                validateOnly);
+                validateOnly,
+                false);
     }
 
     /** The settings that a topic has if it is created with these. */
@@ -202,7 +203,7 @@ public final class TopicAdminService {
                 name,
                 Map.of(),
                 List.of(),
-                () -> new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong()));
+                () -> new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong(), 0));
     }
 
     /** Adds partitions with an explicit replica list for each new one, preferred leader first. */
@@ -215,7 +216,8 @@ public final class TopicAdminService {
                         Map.of(),
                         List.of(),
                         () -> new MetadataCommand.PlacePartitions(
-                                new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong()), chosen)));
+                                new MetadataCommand.AddPartitions(name, partitionCount, random.nextLong(), 0),
+                                chosen)));
     }
 
     /** Changes settings; those that are removed, or have an empty value, go back to the default. An empty cleanup policy keeps all records. */

@@ -56,6 +56,7 @@ final class BrokerSessionTest {
                 TopicDefaults.STANDARD,
                 5,
                 false,
+                false,
                 false);
     }
 

@@ -12,9 +12,11 @@ import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
@@ -25,6 +27,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.Deletion;
+import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicId;
@@ -76,7 +79,7 @@ class DesiredReplicaStateFactoryTest {
         TopicId id = new TopicId(1, 1);
         Mirror mirror = new Mirror(
                 "old",
-                new Mirror.Source("source:9092", "", "source"),
+                new Mirror.Source("source:9092", "", "source", ""),
                 Mirror.Selection.ALL,
                 0,
                 false,
@@ -85,7 +88,7 @@ class DesiredReplicaStateFactoryTest {
         cluster.submit(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
                 TopicLink.of(id, "old", new TopicLink.Origin(id, List.of("source"))),
                 new MetadataCommand.CreateTopic(
-                        id, "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false))));
+                        id, "orders", 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false))));
 
         CleanupConfig cleanup =
                 logOf(cluster.image(), cluster.image().topic(id).orElseThrow()).cleanup();
@@ -182,9 +185,22 @@ class DesiredReplicaStateFactoryTest {
                 .toList();
         List<BrokerId> members =
                 Arrays.stream(isr).mapToObj(DesiredReplicaStateFactoryTest::id).toList();
-        Reassignment change = new Reassignment(List.of(id(3), id(4)), List.of(id(3), id(4)), throttle);
+        Reassignment change =
+                new Reassignment(List.of(id(3), id(4)), List.of(id(3), id(4)), throttle, MoveReason.OPERATOR);
         return new PartitionImage(
-                0, replicas, members, List.of(), List.of(), members.getFirst().value(), 0, 1, -1, Optional.of(change));
+                0,
+                replicas,
+                members,
+                List.of(),
+                List.of(),
+                members.getFirst().value(),
+                0,
+                1,
+                -1,
+                Optional.of(change),
+                false,
+                FlushMode.COMMIT,
+                EpochGap.NONE);
     }
 
     private static BrokerId id(int number) {

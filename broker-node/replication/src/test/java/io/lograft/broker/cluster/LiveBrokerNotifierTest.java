@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
-import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ class LiveBrokerNotifierTest {
         ClusterImage before = image;
         image = before.apply(
                 before.index() + 1,
-                List.of(new MetadataRecord.BrokerRecord(
+                List.of(MetadataRecordFixture.broker(
                         new BrokerId(broker),
                         10,
                         new UUID(0, broker),

@@ -41,7 +41,7 @@ class LostReplicaFinderTest {
     private ClusterImage image = image();
 
     private static ClusterImage image() {
-        MetadataRecord self = new MetadataRecord.BrokerRecord(
+        MetadataRecord self = MetadataRecordFixture.broker(
                 SELF,
                 20,
                 new UUID(1, 1),
@@ -51,7 +51,7 @@ class LostReplicaFinderTest {
                 false,
                 LAST_UNFENCED);
         MetadataRecord topic =
-                new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
         return ClusterImage.empty()
                 .apply(
                         20,
@@ -67,7 +67,7 @@ class LostReplicaFinderTest {
         List<ReplicaAssignment> replicas = List.of(
                 new ReplicaAssignment(SELF, DirectoryId.UNASSIGNED),
                 new ReplicaAssignment(OTHER, DirectoryId.UNASSIGNED));
-        return new MetadataRecord.PartitionRecord(
+        return MetadataRecord.PartitionRecord.unpinned(
                 id, replicas, List.of(inSync), List.of(), List.of(), -1, 3, 0, -1, Optional.empty());
     }
 
@@ -85,8 +85,8 @@ class LostReplicaFinderTest {
 
     @Test
     void lostWriteBuffersCountLikeAPowerCutOnlyWithTheCommitModeQuorum() {
-        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
-        LostReplica whole = new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
+        LostReplica tail = LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        LostReplica whole = LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.RESTART, 3, 100);
         StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.BUFFERED);
 
         assertThat(withQuorum(UnflushedLoss.BUFFERED, FlushMode.COMMIT, List.of(SELF), List.of()))
@@ -105,28 +105,31 @@ class LostReplicaFinderTest {
         StartupState afterKill = new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE);
 
         assertThat(find(afterKill, log(FlushMode.OS), Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
         assertThat(find(afterKill, Map.of(), Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, -1, 0));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.RESTART, -1, 0));
     }
 
     @Test
     void aReportIsRepeatedOnlyIfItChangesTheMetadata() {
-        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        LostReplica tail = LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 90))))
+        assertThat(afterPowerCutWithQuorum(
+                        List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 90, Optional.empty()))))
                 .as("a report never grows")
                 .isEmpty();
-        assertThat(afterPowerCutWithQuorum(List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 110))))
+        assertThat(afterPowerCutWithQuorum(
+                        List.of(), List.of(new ReplicaReport(SELF, tail.cause(), 3, 110, Optional.empty()))))
                 .containsExactly(tail);
         assertThat(afterPowerCutWithQuorum(
-                        List.of(), List.of(new ReplicaReport(SELF, LostReplica.Cause.RESTART, 3, 100))))
+                        List.of(),
+                        List.of(new ReplicaReport(SELF, LostReplica.Cause.RESTART, 3, 100, Optional.empty()))))
                 .containsExactly(tail);
     }
 
     @Test
     void anUnconfirmedWinnerIsReportedAgainSoThatItLeavesTheIsr() {
-        LostReplica tail = new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
+        LostReplica tail = LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100);
 
         assertThat(afterPowerCutWithQuorum(List.of(SELF), List.of(tail.from(SELF))))
                 .containsExactly(tail);
@@ -137,7 +140,7 @@ class LostReplicaFinderTest {
         Map<PartitionId, LogState> logs = Map.of(IN_SYNC, new LogState(FlushMode.COMMIT, 4, 100));
 
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), logs, Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     private List<LostReplica> afterPowerCutWithQuorum(List<BrokerId> isr, List<ReplicaReport> lost) {
@@ -180,13 +183,13 @@ class LostReplicaFinderTest {
                         Map.of(),
                         Set.of(IN_SYNC, OUT_OF_SYNC)))
                 .as("only what a set counts on is lost")
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     @Test
     void aLogThatIsDamagedAtRunTimeIsLostWhereASetCountsOnIt() {
         assertThat(LostReplicaFinder.ofDamaged(image, SELF, Set.of(IN_SYNC, OUT_OF_SYNC, new PartitionId(TOPIC, 7))))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     @Test
@@ -199,7 +202,7 @@ class LostReplicaFinderTest {
                 .isFalse();
         ClusterImage withOther = image.apply(
                 21,
-                List.of(new MetadataRecord.BrokerRecord(
+                List.of(MetadataRecordFixture.broker(
                         OTHER,
                         21,
                         new UUID(2, 2),
@@ -227,7 +230,7 @@ class LostReplicaFinderTest {
     @Test
     void doesNotVouchForAnythingWhenTheDirectoryIsNewAndTheBrokerIsNot() {
         assertThat(find(new StartupState(true, -1, UnflushedLoss.NONE), Map.of(), Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.DISK, -1, 0));
     }
 
     @Test
@@ -236,7 +239,7 @@ class LostReplicaFinderTest {
                         new StartupState(false, LAST_UNFENCED - 1, UnflushedLoss.NONE),
                         log(FlushMode.COMMIT),
                         Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.DISK, 3, 100));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.DISK, 3, 100));
     }
 
     @Test
@@ -261,22 +264,22 @@ class LostReplicaFinderTest {
     @Test
     void doesNotVouchForAnUnflushedTailAfterAPowerCut() {
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.ALL), log(FlushMode.OS), Set.of()))
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.UNFLUSHED_TAIL, 3, 100));
         assertThat(find(new StartupState(false, LAST_UNFENCED, UnflushedLoss.NONE), log(FlushMode.OS), Set.of()))
                 .as("the page cache survives the end of a process")
-                .containsExactly(new LostReplica(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
+                .containsExactly(LostReplica.withoutMissingLog(IN_SYNC, LostReplica.Cause.RESTART, 3, 100));
     }
 
     @Test
     void aLogThatIsGoneSinceItWasReportedIsReportedAgain() {
         ClusterImage waiting = image.apply(
                 21,
-                List.of(new MetadataRecord.PartitionRecord(
+                List.of(MetadataRecord.PartitionRecord.unpinned(
                         IN_SYNC,
                         List.of(new ReplicaAssignment(SELF, DIRECTORY)),
                         List.of(),
                         List.of(),
-                        List.of(new ReplicaReport(SELF, LostReplica.Cause.DISK, 3, 100)),
+                        List.of(new ReplicaReport(SELF, LostReplica.Cause.DISK, 3, 100, Optional.empty())),
                         -1,
                         0,
                         1,
@@ -297,7 +300,7 @@ class LostReplicaFinderTest {
     void filesWithoutATopicIdMayBelongToTheTopicThatARestoreHasRenamed() {
         String newName = ReplacedNames.of("orders", new TopicId(8, 8), 1);
         MetadataRecord.TopicRecord renamed =
-                new MetadataRecord.TopicRecord(TOPIC, newName, 1, FlushMode.COMMIT, new TreeMap<>(), false);
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, newName, 1, FlushMode.COMMIT, new TreeMap<>(), false);
         ClusterImage exchanged = image.apply(
                 21, List.of(renamed.with(renamed.configs(), renamed.growth().inNextIncarnation())));
 

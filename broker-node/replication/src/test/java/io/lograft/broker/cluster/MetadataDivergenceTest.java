@@ -46,7 +46,7 @@ final class MetadataDivergenceTest {
         for (BrokerId broker : brokers) {
             image = after(
                     image,
-                    new MetadataCommand.RegisterBroker(
+                    MetadataCommandFixture.registerBroker(
                             broker,
                             new UUID(1, ++incarnations),
                             "cluster",

@@ -70,12 +70,12 @@ class ReplicaMetadataApplierTest {
 
     private void createTopic(int id, String name, boolean isInternal) {
         submit(new MetadataCommand.CreateTopic(
-                new TopicId(id, id), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false));
+                new TopicId(id, id), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false, false));
     }
 
     private void start() {
         Founding.commands("cluster").forEach(this::submit);
-        submit(new MetadataCommand.RegisterBroker(
+        submit(MetadataCommandFixture.registerBroker(
                 SELF, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         long epoch = image.brokers().get(SELF).epoch();
         feed.registered(epoch);

@@ -83,7 +83,7 @@ final class TestCluster implements AutoCloseable {
 
     /** With a quorum that keeps its leader even where the machine stands still for seconds. */
     static TestCluster withSessionTimeout(Path root, int voterCount, long sessionTimeoutMs) throws IOException {
-        QuorumTimings timings = new QuorumTimings(3_000, 6_000, 100, 250, 30_000, 10_000, 600_000);
+        QuorumTimings timings = new QuorumTimings(3_000, 6_000, 100, 250, 30_000, 10_000, 600_000, 10_000);
         return new TestCluster(root, voterCount, timings, sessionTimeoutMs);
     }
 
@@ -230,8 +230,8 @@ final class TestCluster implements AutoCloseable {
             loop = new EventLoop("metadata-" + id, new SkewedClock(clockAheadMsOfTheNext), 1_000, fatal::add);
             peers = new PeerChannels(transport, this::addressOf);
             VoterAddress self = voter.orElseGet(() -> spare(broker));
-            QuorumConfig quorum =
-                    new QuorumConfig(self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD);
+            QuorumConfig quorum = new QuorumConfig(
+                    self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD, Optional.empty());
             ControllerSettings settings = ControllerSettings.of(
                     BrokerLivenessSettings.of(sessionTimeoutMs, 300),
                     new PreferredLeaderSettings(true, 5_000, 0),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.cluster.MetadataCommandFixture;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
@@ -33,6 +34,7 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -87,7 +89,8 @@ final class HostedReplicasTest {
             0,
             Optional.of(new LostReplica.Missing(false, false)),
             Optional.empty());
-    private static final LostReplica RESTARTED = new LostReplica(OLD.id(), LostReplica.Cause.RESTART, 0, 2);
+    private static final LostReplica RESTARTED =
+            LostReplica.withoutMissingLog(OLD.id(), LostReplica.Cause.RESTART, 0, 2);
     private static final long RETRY_MS = 5_000;
     private static final long REVIEW_MS = 500;
     private static final long REVIEW_BACKOFF_MS = 11_000;
@@ -448,7 +451,7 @@ final class HostedReplicasTest {
                         broker.image,
                         HostFixture.SELF,
                         broker.replicas.recovered().resultNow()))
-                .containsExactly(new LostReplica(OLD.id(), LostReplica.Cause.DISK, 0, 1));
+                .containsExactly(LostReplica.withoutMissingLog(OLD.id(), LostReplica.Cause.DISK, 0, 1));
     }
 
     @Test
@@ -1359,7 +1362,7 @@ final class HostedReplicasTest {
 
     private void createInMetadata(DesiredReplicaState spec) {
         Founding.commands("cluster").forEach(broker::carryOut);
-        broker.carryOut(new MetadataCommand.RegisterBroker(
+        broker.carryOut(MetadataCommandFixture.registerBroker(
                 HostFixture.SELF,
                 new UUID(1, 1),
                 "cluster",
@@ -1375,6 +1378,7 @@ final class HostedReplicasTest {
                 new TreeMap<>(),
                 new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                 0,
+                false,
                 false,
                 false));
     }
@@ -1426,7 +1430,10 @@ final class HostedReplicasTest {
                 1,
                 (int) broker.image.index(),
                 lastUncleanEpoch,
-                Optional.empty());
+                Optional.empty(),
+                false,
+                FlushMode.COMMIT,
+                EpochGap.NONE);
         broker.image = broker.image.apply(
                 broker.image.index() + 1, List.of(partition.toRecord(OLD.id().topic())));
     }

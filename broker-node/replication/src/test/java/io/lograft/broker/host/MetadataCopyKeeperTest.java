@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.cluster.MetadataCommandFixture;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
@@ -51,7 +52,7 @@ final class MetadataCopyKeeperTest {
     }
 
     private void register() {
-        broker.carryOut(new MetadataCommand.RegisterBroker(
+        broker.carryOut(MetadataCommandFixture.registerBroker(
                 HostFixture.SELF,
                 new UUID(1, ++incarnationCount),
                 "cluster",
@@ -86,6 +87,7 @@ final class MetadataCopyKeeperTest {
                 new TreeMap<>(),
                 new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                 0,
+                false,
                 false,
                 false));
         return DesiredReplicaStateFixture.unthrottled(

@@ -145,8 +145,8 @@ final class UnclaimedLogPreserverTest {
 
     private ClusterImage claimingOrders() {
         MetadataRecord topic =
-                new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
-        MetadataRecord partition = new MetadataRecord.PartitionRecord(
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
+        MetadataRecord partition = MetadataRecord.PartitionRecord.unpinned(
                 new PartitionId(TOPIC, 0),
                 List.of(new ReplicaAssignment(HostFixture.SELF, disk.id)),
                 List.of(HostFixture.SELF),

@@ -89,7 +89,7 @@ final class LeaderReadinessTrackerTest {
     private void createAt(BrokerId leader) {
         metadata.submit(new MetadataCommand.PlaceTopic(
                 new MetadataCommand.CreateTopic(
-                        NEW.topic(), "new", 0, 0, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false),
+                        NEW.topic(), "new", 0, 0, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false),
                 List.of(List.of(leader))));
         assertThat(metadata.image().partition(NEW)).isPresent();
     }

@@ -58,6 +58,6 @@ final class MetadataPropagationSubmitterTest {
 
     private static MetadataCommand create(String name) {
         return new MetadataCommand.CreateTopic(
-                FuzzedBroker.TOPIC, name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false);
+                FuzzedBroker.TOPIC, name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false);
     }
 }

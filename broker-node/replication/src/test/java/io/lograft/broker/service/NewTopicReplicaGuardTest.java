@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.MetadataCommandFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
@@ -27,7 +28,7 @@ final class NewTopicReplicaGuardTest {
 
     @BeforeEach
     void addThirdBrokerAndDrainIt() {
-        metadata.submit(new MetadataCommand.RegisterBroker(
+        metadata.submit(MetadataCommandFixture.registerBroker(
                 THIRD, new UUID(0, 3), "", new BrokerAddress("host-3", 7400, ""), List.of(), true));
         unfence(THIRD);
         metadata.submit(new MetadataCommand.DrainBroker(
@@ -102,7 +103,7 @@ final class NewTopicReplicaGuardTest {
     void aTopicThatStillLacksItsReplicasGetsNoPartitions() {
         fence(FuzzedMetadata.OTHER);
         metadata.submit(new MetadataCommand.CreateTopic(
-                new TopicId(1, 1), "orders", 1, 0, new TreeMap<>(), topics.defaults(), 0, false, false));
+                new TopicId(1, 1), "orders", 1, 0, new TreeMap<>(), topics.defaults(), 0, false, false, false));
         assertThat(replicaCount("orders")).isOne();
 
         assertRefused(topics.addPartitions("orders", 2).join());

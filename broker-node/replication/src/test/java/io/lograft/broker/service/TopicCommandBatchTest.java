@@ -72,6 +72,7 @@ final class TopicCommandBatchTest {
                     TopicDefaults.STANDARD,
                     i,
                     false,
+                    false,
                     false)));
         }
         return batch;

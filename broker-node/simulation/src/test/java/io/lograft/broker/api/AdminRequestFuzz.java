@@ -47,7 +47,9 @@ public final class AdminRequestFuzz {
                 cluster,
                 cluster,
                 new TopicAdminService(
-                        cluster, new ConfiguredTopicDefaults(new TopicDefaults(4, 3, 2, FlushMode.OS)), cluster::image),
+                        cluster,
+                        new ConfiguredTopicDefaults(new TopicDefaults(4, 3, 2, FlushMode.OS), true),
+                        cluster::image),
                 new QuorumAdminGrpcHandler(
                         new QuorumDescriber(
                                 new Facts(cluster),

@@ -6,12 +6,14 @@ import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.Acks;
@@ -476,8 +478,8 @@ final class RequestSeeds {
                 .setUnfence(command(new MetadataCommand.UnfenceBroker(ref, List.of())))
                 .build();
         SessionRequest proposal = SessionRequest.newBuilder()
-                .setIsrProposals(command(
-                        new MetadataCommand.AlterIsr(List.of(new IsrProposal(orders, ref, 1, 1, List.of(ref))))))
+                .setIsrProposals(
+                        command(new MetadataCommand.AlterIsr(List.of(proposal(orders, ref, 1, 1, List.of(ref))))))
                 .build();
         SessionRequest handOver = SessionRequest.newBuilder()
                 .setHandOver(
@@ -526,13 +528,13 @@ final class RequestSeeds {
         commands.put(
                 "create",
                 new MetadataCommand.CreateTopic(
-                        new TopicId(8, 8), "new", 2, 0, configs, TopicDefaults.STANDARD, 5, false, false));
+                        new TopicId(8, 8), "new", 2, 0, configs, TopicDefaults.STANDARD, 5, false, false, false));
         commands.put("delete", new MetadataCommand.DeleteTopic("orders", Optional.of(FuzzedBroker.TOPIC)));
-        commands.put("add-partitions", new MetadataCommand.AddPartitions("orders", 5, 6));
+        commands.put("add-partitions", new MetadataCommand.AddPartitions("orders", 5, 6, 0));
         commands.put(
                 "alter",
                 new MetadataCommand.AlterTopic("orders", configs, new TreeSet<>(Set.of("segment.bytes")), false));
-        commands.put("isr", new MetadataCommand.AlterIsr(List.of(new IsrProposal(orders, ref, 1, 1, List.of(ref)))));
+        commands.put("isr", new MetadataCommand.AlterIsr(List.of(proposal(orders, ref, 1, 1, List.of(ref)))));
         commands.put("report", new MetadataCommand.ReportDirectories(ref, List.of(directory), List.of(directory)));
         commands.put(
                 "assign",
@@ -776,5 +778,12 @@ final class RequestSeeds {
             input.writeBytes(call);
         }
         return input.toByteArray();
+    }
+
+    /** Creates a proposal for a partition whose members fsync every record before it is committed. */
+    private static IsrProposal proposal(
+            PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
+        return new IsrProposal(
+                partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT, EpochGap.NONE);
     }
 }

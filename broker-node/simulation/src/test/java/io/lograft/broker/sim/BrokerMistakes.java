@@ -148,7 +148,8 @@ final class BrokerMistakes {
                     case DAMAGE_NOT_TOLD -> wasLetIn ? List.of() : lost;
                     case TAIL_LENGTHS_NOT_TOLD ->
                         lost.stream()
-                                .map(replica -> new LostReplica(replica.partition(), replica.cause(), -1, 0))
+                                .map(replica ->
+                                        LostReplica.withoutMissingLog(replica.partition(), replica.cause(), -1, 0))
                                 .toList();
                     default -> lost;
                 });

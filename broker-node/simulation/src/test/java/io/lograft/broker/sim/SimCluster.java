@@ -350,6 +350,7 @@ public final class SimCluster {
                         new TopicDefaults(1, REPLICAS, minimum, wantedMode),
                         world.between(0, 1_000),
                         isInternal,
+                        false,
                         false))
                 .filter(reply -> reply.isOk())
                 .isPresent();

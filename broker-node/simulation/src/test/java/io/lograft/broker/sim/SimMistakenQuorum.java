@@ -111,7 +111,7 @@ final class SimMistakenQuorum {
                 .filter(broker ->
                         after.broker(broker).filter(BrokerImage::isLive).isPresent())
                 .findFirst()
-                .<MetadataRecord>map(broker -> new PartitionRecord(
+                .<MetadataRecord>map(broker -> PartitionRecord.unpinned(
                         record.id(),
                         record.replicas(),
                         List.of(broker),
@@ -165,7 +165,7 @@ final class SimMistakenQuorum {
     /** An ISR of two gets the commit mode COMMIT at once. */
     private static MetadataRecord withoutFormerMembers(PartitionRecord record) {
         return record.commitMode() == FlushMode.QUORUM && record.isr().size() == 2
-                ? new PartitionRecord(
+                ? PartitionRecord.unpinned(
                         record.id(),
                         record.replicas(),
                         record.isr(),
@@ -228,7 +228,7 @@ final class SimMistakenQuorum {
                         .findFirst()
                         .orElseThrow())
                 .toList();
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 record.id(),
                 replicas,
                 target,
@@ -271,7 +271,7 @@ final class SimMistakenQuorum {
                     .filter(broker ->
                             image.broker(broker).filter(BrokerImage::isLive).isPresent())
                     .findFirst()
-                    .ifPresent(leader -> records.add(new PartitionRecord(
+                    .ifPresent(leader -> records.add(PartitionRecord.unpinned(
                             id,
                             partition.formerReplicas(),
                             List.of(leader),
@@ -299,7 +299,7 @@ final class SimMistakenQuorum {
 
     private static PartitionRecord changed(
             PartitionRecord of, List<BrokerId> isr, int leader, int leaderEpoch, int partitionEpoch) {
-        return new PartitionRecord(
+        return PartitionRecord.unpinned(
                 of.id(),
                 of.replicas(),
                 isr,

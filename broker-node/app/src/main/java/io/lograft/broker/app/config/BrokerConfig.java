@@ -80,6 +80,7 @@ public record BrokerConfig(
                 metadata.directory(),
                 raft.isAllInterfaces() ? "0.0.0.0" : raft.host(),
                 metadata.timings(),
-                QuorumConfig.Limits.STANDARD.withSnapshotEntries(metadata.snapshotEntries()));
+                QuorumConfig.Limits.STANDARD.withSnapshotEntries(metadata.snapshotEntries()),
+                Optional.empty());
     }
 }

@@ -60,8 +60,7 @@ final class RunTimeLimitsTest {
         for (int id = 1; id <= 2; id++) {
             UUID own = new UUID(7, id);
             BrokerAddress address = new BrokerAddress("localhost", 7400 + id, "");
-            submit(new MetadataCommand.RegisterBroker(
-                    new BrokerId(id), own, "test", address, List.of(new DirectoryId(own)), true));
+            submit(registerBroker(new BrokerId(id), own, "test", address, List.of(new DirectoryId(own)), true));
         }
     }
 
@@ -226,5 +225,16 @@ final class RunTimeLimitsTest {
         MetadataCommandResult result = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         image = image.apply(image.index() + 1, result.records());
         return result.reply();
+    }
+
+    /** Registers a broker whose configured directories are all usable. */
+    private static MetadataCommand.RegisterBroker registerBroker(
+            BrokerId id,
+            UUID incarnation,
+            String clusterId,
+            BrokerAddress address,
+            List<DirectoryId> directories,
+            boolean replaceLive) {
+        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
@@ -46,7 +48,8 @@ class RollingRestartReadinessCheckTest {
 
     @Test
     void aReplicaThatIsBeingAddedHoldsUpNoRestart() {
-        ClusterImage image = image(1, Optional.of(new Reassignment(List.of(SECOND), List.of(SECOND), 0)));
+        ClusterImage image =
+                image(1, Optional.of(new Reassignment(List.of(SECOND), List.of(SECOND), 0, MoveReason.OPERATOR)));
         assertThat(RollingRestartReadinessCheck.describeLaggingReplicas(image, SECOND))
                 .isEmpty();
     }
@@ -73,7 +76,7 @@ class RollingRestartReadinessCheckTest {
                 .map(BrokerId::new)
                 .toList();
         List<MetadataRecord> records = new ArrayList<>();
-        all.forEach(id -> records.add(new MetadataRecord.BrokerRecord(
+        all.forEach(id -> records.add(broker(
                 id,
                 1,
                 new UUID(1, 1),
@@ -82,11 +85,12 @@ class RollingRestartReadinessCheckTest {
                 false,
                 false,
                 1)));
-        records.add(new MetadataRecord.TopicRecord(TOPIC, "orders", minimum, FlushMode.COMMIT, new TreeMap<>(), false));
+        records.add(MetadataRecord.TopicRecord.neverRestored(
+                TOPIC, "orders", minimum, FlushMode.COMMIT, new TreeMap<>(), false));
         for (int number = 0; number < behind.length; number++) {
             List<BrokerId> isr = new ArrayList<>(all);
             isr.remove(new BrokerId(behind[number]));
-            records.add(new MetadataRecord.PartitionRecord(
+            records.add(MetadataRecord.PartitionRecord.unpinned(
                     new PartitionId(TOPIC, number),
                     all.stream()
                             .map(id -> new ReplicaAssignment(id, DirectoryId.UNASSIGNED))
@@ -110,7 +114,7 @@ class RollingRestartReadinessCheckTest {
 
     /** One partition on two brokers, of which the first is in sync. */
     private static ClusterImage image(int leader, Optional<Reassignment> reassignment) {
-        MetadataRecord partition = new MetadataRecord.PartitionRecord(
+        MetadataRecord partition = MetadataRecord.PartitionRecord.unpinned(
                 new PartitionId(TOPIC, 0),
                 Stream.of(FIRST, SECOND)
                         .map(broker -> new ReplicaAssignment(broker, DirectoryId.UNASSIGNED))
@@ -124,7 +128,30 @@ class RollingRestartReadinessCheckTest {
                 -1,
                 reassignment);
         MetadataRecord topic =
-                new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
         return ClusterImage.empty().apply(10, List.of(topic, partition));
+    }
+
+    /** Creates a registration without Kafka listeners or healing state. */
+    private static MetadataRecord.BrokerRecord broker(
+            BrokerId id,
+            long epoch,
+            UUID incarnation,
+            BrokerAddress address,
+            BrokerDirectories directories,
+            boolean fenced,
+            boolean draining,
+            long lastUnfencedEpoch) {
+        return new MetadataRecord.BrokerRecord(
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                fenced,
+                draining,
+                lastUnfencedEpoch,
+                List.of(),
+                HealingState.NONE);
     }
 }

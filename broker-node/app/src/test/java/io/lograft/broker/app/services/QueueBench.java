@@ -62,7 +62,7 @@ final class QueueBench {
     PartitionId createTopic(String name, Map<String, String> settings) {
         TopicId id = new TopicId(8, cluster.metadata.image().index());
         cluster.metadata.carryOut(new MetadataCommand.CreateTopic(
-                id, name, 1, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false));
+                id, name, 1, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false, false));
         cluster.openReplicas();
         return new PartitionId(id, 0);
     }

@@ -366,7 +366,7 @@ final class QueueCoordinationTest {
         assertThat(status().isStarted()).isFalse();
         run(partition, new QueuePartitionAdminOperation.Start());
         produce("after");
-        cluster.metadata.carryOut(new MetadataCommand.AddPartitions("orders", 4, 0));
+        cluster.metadata.carryOut(new MetadataCommand.AddPartitions("orders", 4, 0, 0));
         cluster.restartAll();
         produce(new PartitionId(topic, 3), "added", 1);
 
@@ -446,7 +446,7 @@ final class QueueCoordinationTest {
                 && cluster.replica(letters).view().highWatermark() > 0;
         cluster.pass(2_000);
         assertThat(records(letters)).hasSize(1);
-        cluster.metadata.carryOut(new MetadataCommand.AddPartitions("dlq.billing", 3, 0));
+        cluster.metadata.carryOut(new MetadataCommand.AddPartitions("dlq.billing", 3, 0, 0));
         cluster.restartAll();
         cluster.isLost = message -> false;
         assertThat(status().dying()).isEqualTo(1);
@@ -592,6 +592,7 @@ final class QueueCoordinationTest {
                 new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")),
                 TopicDefaults.STANDARD,
                 0,
+                false,
                 false,
                 false));
         cluster.openReplicas();

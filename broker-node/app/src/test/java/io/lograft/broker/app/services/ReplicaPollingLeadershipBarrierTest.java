@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -114,8 +113,8 @@ final class ReplicaPollingLeadershipBarrierTest {
                 .map(member -> cluster.image().brokers().get(member).ref())
                 .toList();
         BrokerRef leader = cluster.image().brokers().get(cluster.self()).ref();
-        cluster.carryOut(new MetadataCommand.AlterIsr(
-                List.of(new IsrProposal(ledId(), leader, led().leaderEpoch(), led().partitionEpoch(), isr))));
+        cluster.carryOut(new MetadataCommand.AlterIsr(List.of(
+                IsrProposalFixture.proposal(ledId(), leader, led().leaderEpoch(), led().partitionEpoch(), isr))));
         assertThat(passIfBroker3Says(epoch -> new CompletableFuture<>())).isCompleted();
     }
 }

@@ -277,7 +277,8 @@ final class TransactionCoordinationTest {
         if (afterwards == Afterwards.RECREATED) {
             cluster.createTopic("results", 1);
         } else if (afterwards == Afterwards.RESTORED) {
-            cluster.metadata.carryOut(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted, 0)));
+            cluster.metadata.carryOut(
+                    new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(deleted, 0, "", 0, false)));
         }
         cluster.restartAll();
         coordinator = cluster.member(coordinatorId).transactions();

@@ -257,7 +257,7 @@ final class TransactionalCluster implements Clock {
                 new EffectiveSettingResolver(new BrokerId(1), Map.of()),
                 new TopicAdminService(
                         metadata,
-                        new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT)),
+                        new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), true),
                         metadata::image));
     }
 
@@ -284,7 +284,7 @@ final class TransactionalCluster implements Clock {
     TopicId createTopic(String name, int partitionCount, Map<String, String> settings) {
         TopicId id = new TopicId(7, metadata.image().index());
         metadata.carryOut(new MetadataCommand.CreateTopic(
-                id, name, partitionCount, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false));
+                id, name, partitionCount, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false, false));
         openReplicas();
         return id;
     }

@@ -39,7 +39,7 @@ final class UnattendedQueueTest {
     }
 
     private PartitionId addPartition() {
-        bench.cluster.metadata.carryOut(new MetadataCommand.AddPartitions("jobs", 2, 0));
+        bench.cluster.metadata.carryOut(new MetadataCommand.AddPartitions("jobs", 2, 0, 0));
         bench.cluster.openReplicas();
         return new PartitionId(jobs.topic(), 1);
     }

@@ -7,6 +7,7 @@ import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
 import io.lograft.broker.balance.BrokerLoadReport;
+import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;
@@ -54,13 +55,13 @@ final class BalancerRuntimeTest implements BalancerPort {
     private void form() {
         Founding.commands("test").forEach(this::apply);
         for (int id = 1; id <= 4; id++) {
-            apply(new MetadataCommand.RegisterBroker(
+            apply(MetadataCommandFixture.registerBroker(
                     new BrokerId(id), new UUID(1, id), "", new BrokerAddress("host", id, ""), List.of(), true));
             apply(new MetadataCommand.UnfenceBroker(
                     image.brokers().get(new BrokerId(id)).ref(), List.of()));
         }
         apply(new MetadataCommand.CreateTopic(
-                new TopicId(1, 1), "t", 4, 3, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                new TopicId(1, 1), "t", 4, 3, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
         apply(new MetadataCommand.FenceBrokers(
                 List.of(image.brokers().get(new BrokerId(4)).ref())));
         runtime.start();

@@ -14,6 +14,7 @@ import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -61,15 +62,14 @@ final class RestoredOffsetsTest {
     void createATieredTopic() throws IOException {
         BrokerId self = new BrokerId(1);
         Founding.commands("cluster").forEach(this::submit);
-        submit(new MetadataCommand.RegisterBroker(
-                self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        submit(registerBroker(self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(
                 new BrokerRef(self, image.brokers().get(self).epoch()), List.of()));
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
         submit(new MetadataCommand.CreateTopic(
-                ORDERS, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+                ORDERS, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false, false));
         submit(new MetadataCommand.CreateTopic(
-                RESULTS, "results", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+                RESULTS, "results", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false, false));
         upload(20, new EpochStart(0, 0));
         failOver();
     }
@@ -98,7 +98,7 @@ final class RestoredOffsetsTest {
     /** Returns the first leader epoch after a restore that loses records. The coordinator hears of neither step. */
     private int deleteAndRestore() {
         deleteWithoutLastUpload();
-        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0, "", 0, false)));
         return image.partition(FIRST).orElseThrow().leaderEpoch();
     }
 
@@ -231,7 +231,7 @@ final class RestoredOffsetsTest {
         var was = image.partition(id).orElseThrow().toRecord(id.topic());
         image = image.apply(
                 image.index() + 1,
-                List.of(new MetadataRecord.PartitionRecord(
+                List.of(MetadataRecord.PartitionRecord.unpinned(
                         id,
                         was.replicas(),
                         was.isr(),
@@ -259,7 +259,7 @@ final class RestoredOffsetsTest {
     @Test
     void anOffsetInAPartitionThatIsAddedAfterTheRestoreStays() throws IOException {
         int epoch = deleteAndRestore();
-        submit(new MetadataCommand.AddPartitions("orders", 2, 0));
+        submit(new MetadataCommand.AddPartitions("orders", 2, 0, 0));
         PartitionId added = new PartitionId(ORDERS, 1);
         failOver();
         ask(new GroupRequest.CommitOffsets(
@@ -317,7 +317,7 @@ final class RestoredOffsetsTest {
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));
 
         ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true));
-        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0, "", 0, false)));
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));
 
         assertThat(offset()).isEqualTo(20);
@@ -344,9 +344,20 @@ final class RestoredOffsetsTest {
         ask(commit(50));
         submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         decide(effects -> shard.topicsChanged(topics(), NOW, effects));
-        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0, "", 0, false)));
         failOver();
 
         assertThat(offset()).isEqualTo(50);
+    }
+
+    /** Registers a broker whose configured directories are all usable. */
+    private static MetadataCommand.RegisterBroker registerBroker(
+            BrokerId id,
+            UUID incarnation,
+            String clusterId,
+            BrokerAddress address,
+            List<DirectoryId> directories,
+            boolean replaceLive) {
+        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

@@ -253,7 +253,9 @@ final class CreateMirrorHandler {
                 copy.scope(),
                 new MetadataCommand.AlterAccess(List.of(), List.of()),
                 copy.seen(),
-                copy.gone());
+                copy.gone(),
+                0,
+                0);
     }
 
     private void checkReadOnly(String topic) {

@@ -244,6 +244,7 @@ final class MirrorTopicSync {
                             context.settings().topics().resolve(context.image()),
                             context.random().getAsLong(),
                             false,
+                            false,
                             false))));
         } else if (plan instanceof MirrorTopicPlan.Follow follow) {
             follow.change()

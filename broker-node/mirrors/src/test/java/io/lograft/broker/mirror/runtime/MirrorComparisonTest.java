@@ -62,7 +62,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
     private static final AccessRule WRITES = AccessRule.allow("shop", Operation.WRITE, "topic:orders");
     private static final Mirror MIRROR = new Mirror(
             "old",
-            new Mirror.Source("source:9092", "", "source-id"),
+            new Mirror.Source("source:9092", "", "source-id", ""),
             Mirror.Selection.ALL,
             0,
             false,
@@ -82,7 +82,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
             proxy(MirrorTargetClusterClient.class, method -> CompletableFuture.completedFuture(Map.of())),
             this,
             new MirrorContext.Settings(
-                    new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT)),
+                    new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), true),
                     Map.of(),
                     Duration.ZERO,
                     Duration.ZERO,
@@ -175,7 +175,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
 
         change(new MirrorChange.Define(new Mirror(
                 "next",
-                new Mirror.Source("other:9092", "", "other-id"),
+                new Mirror.Source("other:9092", "", "other-id", ""),
                 Mirror.Selection.ALL,
                 0,
                 false,

@@ -54,7 +54,7 @@ final class MirrorOwnershipTest {
     private static final List<String> PATTERNS = List.of("shop-a", "shop-b", "shop-c", "shop-*", "*");
     private static final Mirror MIRROR = new Mirror(
             "east",
-            new Mirror.Source("source:9092", "", "source-id"),
+            new Mirror.Source("source:9092", "", "source-id", ""),
             new Mirror.Selection(List.of("shop-.*"), List.of(), List.of()),
             0,
             false,
@@ -95,7 +95,7 @@ final class MirrorOwnershipTest {
                     null,
                     this,
                     new MirrorContext.Settings(
-                            new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT)),
+                            new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), true),
                             Map.of(),
                             Duration.ZERO,
                             Duration.ZERO,
@@ -144,7 +144,7 @@ final class MirrorOwnershipTest {
         private void createHere(String name) {
             boolean exists = here.image().topic(name).isPresent();
             MetadataCommandReply reply = here.submit(new MetadataCommand.CreateTopic(
-                            newId(), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false))
+                            newId(), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false))
                     .join();
             boolean isKept = name.startsWith("shop-") && !promoted.containsKey(name);
             assertThat(reply.error())

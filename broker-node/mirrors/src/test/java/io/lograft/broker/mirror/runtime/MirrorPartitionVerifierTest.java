@@ -72,7 +72,7 @@ final class MirrorPartitionVerifierTest {
                 null,
                 null,
                 new MirrorContext.Settings(
-                        new ConfiguredTopicDefaults(DEFAULTS),
+                        new ConfiguredTopicDefaults(DEFAULTS, true),
                         Map.of(),
                         Duration.ZERO,
                         Duration.ZERO,
@@ -85,7 +85,7 @@ final class MirrorPartitionVerifierTest {
         context.metadata()
                 .change(new MirrorChange.Define(new Mirror(
                         "old",
-                        new Mirror.Source("source:9092", "", "source-id"),
+                        new Mirror.Source("source:9092", "", "source-id", ""),
                         new Mirror.Selection(List.of(), List.of(), List.of()),
                         0,
                         false,
@@ -96,7 +96,7 @@ final class MirrorPartitionVerifierTest {
                 .change(new MirrorChange.LinkNew(
                         TopicLink.of(id, "old", new TopicLink.Origin(AT_SOURCE, List.of("source-id"))),
                         new MetadataCommand.CreateTopic(
-                                id, "orders", 1, 0, new TreeMap<>(), DEFAULTS, 1, false, false)))
+                                id, "orders", 1, 0, new TreeMap<>(), DEFAULTS, 1, false, false, false)))
                 .join();
         VerifyMirrorRequest request = VerifyMirrorRequest.newBuilder()
                 .setName("old")

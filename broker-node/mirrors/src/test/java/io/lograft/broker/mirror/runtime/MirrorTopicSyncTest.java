@@ -59,7 +59,7 @@ final class MirrorTopicSyncTest {
             null,
             null,
             new MirrorContext.Settings(
-                    new ConfiguredTopicDefaults(new TopicDefaults(1, 2, 2, FlushMode.COMMIT)),
+                    new ConfiguredTopicDefaults(new TopicDefaults(1, 2, 2, FlushMode.COMMIT), true),
                     Map.of("remote.storage.enable", "true"),
                     Duration.ZERO,
                     Duration.ZERO,
@@ -289,7 +289,7 @@ final class MirrorTopicSyncTest {
     private static Mirror mirror(String name) {
         return new Mirror(
                 name,
-                new Mirror.Source("source:9092", "", "source-id"),
+                new Mirror.Source("source:9092", "", "source-id", ""),
                 new Mirror.Selection(List.of(), List.of(), List.of()),
                 0,
                 false,

@@ -276,7 +276,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         GrpcUnaryResponder.respondLater(
                 client,
                 controller
-                        .submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST))
+                        .submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, false))
                         .thenApply(reply -> GrpcUnaryResponder.unlessRefused(reply, raised)));
     }
 

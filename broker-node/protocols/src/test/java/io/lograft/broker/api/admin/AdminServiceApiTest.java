@@ -77,7 +77,7 @@ final class AdminServiceApiTest {
     private final AdminServiceApi api = new AdminServiceApi(
             cluster,
             cluster,
-            new TopicAdminService(cluster, new ConfiguredTopicDefaults(DEFAULTS), cluster::image),
+            new TopicAdminService(cluster, new ConfiguredTopicDefaults(DEFAULTS, true), cluster::image),
             new QuorumAdminGrpcHandler(
                     new QuorumDescriber(
                             new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
@@ -222,7 +222,16 @@ final class AdminServiceApiTest {
     void electsInADeletedTopicByItsSealedName() {
         TopicId id = new TopicId(9, 9);
         cluster.carryOut(new MetadataCommand.CreateTopic(
-                id, "orders", 1, 3, new TreeMap<>(Map.of("remote.storage.enable", "true")), DEFAULTS, 0, false, false));
+                id,
+                "orders",
+                1,
+                3,
+                new TreeMap<>(Map.of("remote.storage.enable", "true")),
+                DEFAULTS,
+                0,
+                false,
+                false,
+                false));
         cluster.carryOut(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         RecordingClient<ElectLeadersResponse> client = new RecordingClient<>();
 

@@ -37,7 +37,7 @@ final class DescribeConfigsHandlerTest {
         broker.useVersion(MetadataVersion.OLDEST_SERVED);
         broker.metadata().topic(new TopicId(9, 9), NAME, 1);
         for (int version = MetadataVersion.OLDEST_SERVED; version <= MetadataVersion.LATEST; version++) {
-            broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(version));
+            broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(version, false));
             AlterConfigsRequestData request = new AlterConfigsRequestData().setValidateOnly(true);
             request.resources().add(described(type));
 

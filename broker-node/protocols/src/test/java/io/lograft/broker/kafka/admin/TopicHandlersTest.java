@@ -90,7 +90,7 @@ final class TopicHandlersTest {
                 .join();
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
         metadata.submit(new MetadataCommand.CreateTopic(
-                new TopicId(9, 9), "kept", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+                new TopicId(9, 9), "kept", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false, false));
         metadata.submit(new MetadataCommand.DeleteTopic("kept", Optional.empty()));
 
         assertThat(List.of(create("kept"), create("kept", List.of(1)))).allSatisfy(result -> {

@@ -84,7 +84,7 @@ final class ProducersTest {
     @Test
     void aTransactionalProducerThatCannotBeServedGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
         broker.metadata()
-                .apply(List.of(new MetadataRecord.TopicRecord(
+                .apply(List.of(MetadataRecord.TopicRecord.neverRestored(
                         new TopicId(9, 9),
                         InternalTopic.TRANSACTIONS.topicName(),
                         1,

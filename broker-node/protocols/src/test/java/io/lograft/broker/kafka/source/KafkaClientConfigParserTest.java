@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the files of this test, a tilde ends a line. */
 final class KafkaClientConfigParserTest {
-    private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "");
+    private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "", "");
     private static final String SASL = "bootstrap.servers=127.0.0.1:1~security.protocol=SASL_PLAINTEXT~";
 
     private final List<String> logins = new CopyOnWriteArrayList<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MirrorSourceClientConfigTest {
-    private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "");
+    private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "", "");
     private static final String MODULE =
             "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\" ";
 

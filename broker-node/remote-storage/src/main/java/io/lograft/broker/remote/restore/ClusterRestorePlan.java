@@ -18,6 +18,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -116,7 +117,9 @@ final class ClusterRestorePlan {
                 shape.replicationFactor(),
                 shape.deletedMs(),
                 shape.isPurging(),
-                shape.nextEpoch());
+                shape.nextEpoch(),
+                BigInteger.ZERO,
+                false);
         return new PlannedTopic(grown.undated(epoch), logs);
     }
 
@@ -170,14 +173,17 @@ final class ClusterRestorePlan {
         }
         notes.add("the backup lacks topic " + name + ", so its settings come from its manifests");
         // These two are replaced by the manifest's settings, which always have them.
-        TopicRecord record = new TopicRecord(
+        TopicRecord record = TopicRecord.neverRestored(
                 id,
                 name,
                 TopicDefaults.STANDARD.minInsyncReplicas(),
                 TopicDefaults.STANDARD.flushMode(),
                 topic.settings(),
                 false);
-        add(new DeletedTopicRecord(record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0), logs);
+        add(
+                new DeletedTopicRecord(
+                        record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0, BigInteger.ZERO, false),
+                logs);
     }
 
     private void noteWhatIsLeftOut() {

@@ -68,7 +68,8 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
                 ? old
                 : old.apply(
                         old.index() + 1,
-                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), FIRST_VERSION_WITH_UPLOADS)));
+                        List.of(new MetadataRecord.ClusterRecord(
+                                old.clusterId(), FIRST_VERSION_WITH_UPLOADS, false, false)));
         Set<String> notes = new TreeSet<>();
         noteOnNewerBackup(old, bucket).ifPresent(notes::add);
         int unverifiedCount = RestorableRemoteLog.unverifiedCount(found);

@@ -48,7 +48,7 @@ final class PostBackupTopicRecovery {
                         MetadataCommandDispatcher.decide(
                                 image,
                                 image.index() + 1,
-                                new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0)),
+                                new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0, 0)),
                         "the growth of topic " + name,
                         notes);
             }
@@ -75,7 +75,7 @@ final class PostBackupTopicRecovery {
         }
         SortedMap<String, String> settings = new TreeMap<>(saved.settings());
         settings.keySet().removeAll(tooNew.keySet());
-        return new MetadataCommand.CreateTopic(id, name, 0, 0, settings, shape, id.low(), false, false);
+        return new MetadataCommand.CreateTopic(id, name, 0, 0, settings, shape, id.low(), false, false, false);
     }
 
     private static boolean isAllowed(Map.Entry<String, String> setting, int metadataVersion) {

@@ -78,7 +78,8 @@ public final class TopicRestore {
                 chosen,
                 context.random().getAsLong(),
                 keepsName ? "" : newName,
-                context.clock().wallMs());
+                context.clock().wallMs(),
+                false);
         context.submit(new MetadataCommand.RestoreFromStorage(step));
         return report(chosen, name, before);
     }

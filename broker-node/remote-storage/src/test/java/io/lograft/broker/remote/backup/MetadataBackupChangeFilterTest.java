@@ -27,6 +27,7 @@ final class MetadataBackupChangeFilterTest {
     private static ClusterImage withTopic(ClusterImage image, TopicId id, String name, boolean isInternal) {
         return image.apply(
                 image.index() + 1,
-                List.of(new MetadataRecord.TopicRecord(id, name, 1, FlushMode.COMMIT, new TreeMap<>(), isInternal)));
+                List.of(MetadataRecord.TopicRecord.neverRestored(
+                        id, name, 1, FlushMode.COMMIT, new TreeMap<>(), isInternal)));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.Founding;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.remote.MetadataRecordFixture;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -60,7 +61,7 @@ final class BucketLeaseTest {
         long epoch = image.index() + 1;
         ClusterImage registered = image.apply(
                 epoch,
-                List.of(new MetadataRecord.BrokerRecord(
+                List.of(MetadataRecordFixture.broker(
                         former.id(),
                         epoch,
                         new UUID(2, 2),

@@ -429,6 +429,7 @@ final class LostClusterTest {
                 new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                 0,
                 true,
+                false,
                 false));
         RestoreRig.backUp(registry, List.of());
         backUpSchemas(registry);
@@ -1052,7 +1053,7 @@ final class LostClusterTest {
         replaceBackup(decided(
                 ClusterImage.empty().apply(1, records),
                 new MetadataCommand.CreateTopic(
-                        former, "orders", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false)));
+                        former, "orders", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false)));
         String otherName = "orders-" + ORDERS.topic();
 
         RestoreClusterResponse report = run(from(URL));
@@ -1101,7 +1102,7 @@ final class LostClusterTest {
         assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("has handed out producer ids");
 
         second.submit(new MetadataCommand.CreateTopic(
-                new TopicId(9, 9), "early", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                new TopicId(9, 9), "early", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
         assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("this one has topics: early");
         assertThat(second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)))
                         .error())

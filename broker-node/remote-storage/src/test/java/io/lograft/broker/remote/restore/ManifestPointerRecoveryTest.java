@@ -77,7 +77,9 @@ final class ManifestPointerRecoveryTest {
         upload(broker, 10);
         forgetTheTopic();
         old = old.apply(
-                2, List.of(new MetadataRecord.ClusterRecord("cluster", Feature.UNCONFIRMED_CHANGELOGS.version() - 1)));
+                2,
+                List.of(new MetadataRecord.ClusterRecord(
+                        "cluster", Feature.UNCONFIRMED_CHANGELOGS.version() - 1, false, false)));
 
         ManifestPointerRecovery recovery = recovery();
 
@@ -109,7 +111,7 @@ final class ManifestPointerRecoveryTest {
         forgetTheTopic();
         old = old.apply(
                 2,
-                List.of(new MetadataRecord.TopicRecord(
+                List.of(MetadataRecord.TopicRecord.neverRestored(
                         new TopicId(9, 9), "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false)));
 
         assertThat(recovery().image().topic("orders-" + ORDERS.topic())).isPresent();

@@ -17,6 +17,7 @@ import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,8 @@ final class PausedDeletionsTest {
             new TopicLink.Origin(TopicLink.Origin.NO_ID, List.of("east")),
             TopicLink.State.MIRRORING,
             List.of(),
-            TopicLink.Findings.NONE);
+            TopicLink.Findings.NONE,
+            new TreeMap<>());
 
     private final TieredBroker broker = RestoreRig.tiered();
 

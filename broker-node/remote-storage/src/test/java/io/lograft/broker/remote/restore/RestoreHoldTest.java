@@ -82,6 +82,7 @@ final class RestoreHoldTest {
                     new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                     0,
                     true,
+                    false,
                     false));
             BackupContext context = RestoreRig.backupContext(broker);
             Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> shards = () -> completedFuture(

@@ -79,6 +79,7 @@ final class RestorePointsTest {
                     new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                     0,
                     true,
+                    false,
                     false));
         }
         BackupContext context = RestoreRig.backupContext(broker);

@@ -117,7 +117,7 @@ final class SealedTopicTest {
     private void beginEpoch(ToIntFunction<PartitionImage> lastUncleanEpoch) {
         PartitionImage before = broker.image().partition(ORDERS).orElseThrow();
         int epoch = before.leaderEpoch() + 1;
-        broker.apply(List.of(new MetadataRecord.PartitionRecord(
+        broker.apply(List.of(MetadataRecord.PartitionRecord.unpinned(
                 ORDERS,
                 before.replicas(),
                 before.isr(),

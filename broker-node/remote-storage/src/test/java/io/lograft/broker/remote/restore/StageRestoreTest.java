@@ -38,7 +38,7 @@ final class StageRestoreTest {
     @BeforeEach
     void backUp() {
         broker.submit(new MetadataCommand.CreateTopic(
-                INPUT.topic(), "input", 2, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                INPUT.topic(), "input", 2, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false, false));
         new MetadataBackupWriter(RestoreRig.backupContext(broker)).start();
         broker.pass(3_000);
     }

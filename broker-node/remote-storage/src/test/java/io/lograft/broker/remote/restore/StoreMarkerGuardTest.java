@@ -146,7 +146,8 @@ final class StoreMarkerGuardTest {
         ClusterImage older = cluster.image()
                 .apply(
                         cluster.image().index() + 1,
-                        List.of(new MetadataRecord.ClusterRecord("cluster", Feature.STORE_MARKER.version() - 1)));
+                        List.of(new MetadataRecord.ClusterRecord(
+                                "cluster", Feature.STORE_MARKER.version() - 1, false, false)));
 
         assertRefused(new StoreMarkerGuard(other, user(URL), () -> older, this::submit));
         new StoreMarkerGuard(cluster.store, user(URL), () -> older, this::submit).put("cluster/a", BYTE);

@@ -12,6 +12,7 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
@@ -58,8 +59,8 @@ final class TopicRestoreTest {
 
     private void createAgain() {
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
-        var create =
-                new MetadataCommand.CreateTopic(OTHER, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false);
+        var create = new MetadataCommand.CreateTopic(
+                OTHER, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false, false);
         assertThat(broker.submit(create).isOk()).isTrue();
     }
 
@@ -75,10 +76,11 @@ final class TopicRestoreTest {
     void itWaitsWhileItWouldGetTooFewReplicas() {
         DeletedTopicRecord deleted = broker.image().remote().deletedTopics().get(ORDERS.topic());
         TopicRecord topic = deleted.topic();
-        broker.submit(new MetadataCommand.RegisterBroker(
+        broker.submit(registerBroker(
                 new BrokerId(2), new UUID(0, 2), "", new BrokerAddress("host-2", 7400, ""), List.of(), true));
         broker.apply(List.of(new DeletedTopicRecord(
-                new TopicRecord(topic.id(), topic.name(), 2, topic.flushMode(), topic.configs(), false, topic.growth()),
+                new TopicRecord(
+                        topic.id(), topic.name(), 2, topic.flushMode(), topic.configs(), false, topic.growth(), 0, 0),
                 deleted.partitionCount(),
                 2,
                 deleted.deletedMs(),
@@ -222,5 +224,16 @@ final class TopicRestoreTest {
 
         assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));
         assertThat(report.resultNow().getIsComplete()).isFalse();
+    }
+
+    /** Registers a broker whose configured directories are all usable. */
+    private static MetadataCommand.RegisterBroker registerBroker(
+            BrokerId id,
+            UUID incarnation,
+            String clusterId,
+            BrokerAddress address,
+            List<DirectoryId> directories,
+            boolean replaceLive) {
+        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.cluster.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.cluster.MetadataCommandFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
@@ -26,8 +27,8 @@ final class BrokerSessionCoreTest {
     private static final BrokerSessionEvent.ControllerFound CONTROLLER =
             new BrokerSessionEvent.ControllerFound(SELF, "host", 1);
     private static final List<LostReplica> LOST = IntStream.range(0, 3)
-            .mapToObj(partition ->
-                    new LostReplica(new PartitionId(new TopicId(1, 1), partition), LostReplica.Cause.DISK, -1, 0))
+            .mapToObj(partition -> LostReplica.withoutMissingLog(
+                    new PartitionId(new TopicId(1, 1), partition), LostReplica.Cause.DISK, -1, 0))
             .toList();
     private static final List<LostReplica> FITTING = LOST.subList(0, 2);
 
@@ -94,7 +95,7 @@ final class BrokerSessionCoreTest {
     }
 
     private List<BrokerSessionEffect> register() {
-        return carryOut(new MetadataCommand.RegisterBroker(
+        return carryOut(MetadataCommandFixture.registerBroker(
                 SELF,
                 new UUID(1, epoch),
                 "cluster",

@@ -2,10 +2,12 @@ package io.lograft.broker.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
@@ -56,7 +58,7 @@ class ControlledShutdownRulesTest {
     void shutdownDoesNotWaitForReplicasThatAReassignmentAdds() {
         ClusterImage image = image(false, false, 1, 2);
         PartitionImage partition = image.partition(new PartitionId(TOPIC, 0)).orElseThrow();
-        MetadataRecord moving = new MetadataRecord.PartitionRecord(
+        MetadataRecord moving = MetadataRecord.PartitionRecord.unpinned(
                 new PartitionId(TOPIC, 0),
                 partition.replicas(),
                 partition.isr(),
@@ -66,7 +68,8 @@ class ControlledShutdownRulesTest {
                 0,
                 1,
                 -1,
-                Optional.of(new Reassignment(List.of(new BrokerId(1), new BrokerId(3)), List.of(new BrokerId(3)), 0)));
+                Optional.of(new Reassignment(
+                        List.of(new BrokerId(1), new BrokerId(3)), List.of(new BrokerId(3)), 0, MoveReason.OPERATOR)));
         assertThat(ControlledShutdownRules.isTooSoon(image.apply(11, List.of(moving)), SELF))
                 .isFalse();
     }
@@ -89,7 +92,7 @@ class ControlledShutdownRulesTest {
     private static ClusterImage withSelfEligible(ClusterImage image) {
         PartitionId id = new PartitionId(TOPIC, 0);
         PartitionImage old = image.partition(id).orElseThrow();
-        MetadataRecord changed = new MetadataRecord.PartitionRecord(
+        MetadataRecord changed = MetadataRecord.PartitionRecord.unpinned(
                 id, old.replicas(), old.isr(), List.of(SELF), List.of(), old.leader(), 0, 1, -1, Optional.empty());
         return image.apply(11, List.of(changed));
     }
@@ -100,7 +103,7 @@ class ControlledShutdownRulesTest {
         List<ReplicaAssignment> replicas = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             replicas.add(new ReplicaAssignment(new BrokerId(id), DirectoryId.UNASSIGNED));
-            records.add(new MetadataRecord.BrokerRecord(
+            records.add(MetadataRecordFixture.broker(
                     new BrokerId(id),
                     id,
                     new UUID(0, id),
@@ -110,8 +113,9 @@ class ControlledShutdownRulesTest {
                     id == 3 && isDraining,
                     id));
         }
-        records.add(new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.COMMIT, new TreeMap<>(), false));
-        records.add(new MetadataRecord.PartitionRecord(
+        records.add(
+                MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 2, FlushMode.COMMIT, new TreeMap<>(), false));
+        records.add(MetadataRecord.PartitionRecord.unpinned(
                 new PartitionId(TOPIC, 0),
                 replicas,
                 Stream.of(1, 2, 3)

@@ -2,6 +2,7 @@ package io.lograft.broker.service.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.cluster.MetadataCommandFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.MetadataCommandSubmitter;
@@ -344,6 +345,7 @@ final class TopicPolicyGuardTest {
                 TopicDefaults.STANDARD,
                 0,
                 false,
+                false,
                 false));
     }
 
@@ -389,7 +391,7 @@ final class TopicPolicyGuardTest {
 
     private static FuzzedMetadata withThirdBroker() {
         FuzzedMetadata made = new FuzzedMetadata();
-        made.submit(new MetadataCommand.RegisterBroker(
+        made.submit(MetadataCommandFixture.registerBroker(
                 THIRD, new UUID(0, 3), "", new BrokerAddress("host-3", 7400, ""), List.of(), true));
         made.submit(new MetadataCommand.UnfenceBroker(
                 made.image().brokers().get(THIRD).ref(), List.of()));

@@ -275,7 +275,8 @@ final class CombinedBroker {
                                 create.defaults(),
                                 run.world().nextLong(),
                                 create.internal(),
-                                create.validateOnly())
+                                create.validateOnly(),
+                                false)
                         : command);
     }
 

@@ -100,6 +100,7 @@ final class CombinedTopics {
                 TopicDefaults.STANDARD,
                 world.nextLong(),
                 false,
+                false,
                 false));
     }
 

@@ -76,7 +76,8 @@ final class MirrorOwnershipDraws {
                         TopicDefaults.STANDARD,
                         0,
                         false,
-                        true))
+                        true,
+                        false))
                 .filter(reply -> (reply.error() == ErrorCode.TOPIC_READ_ONLY) == hasEnded)
                 .ifPresent(reply ->
                         fail("the creation of " + name + " got " + reply + ", and the mirror has ended: " + hasEnded));

@@ -86,7 +86,7 @@ final class Mirroring implements CombinedPart {
     private void create() {
         Mirror mirror = new Mirror(
                 MIRROR,
-                new Mirror.Source("source:9092", "", MirrorSource.CLUSTER_ID),
+                new Mirror.Source("source:9092", "", MirrorSource.CLUSTER_ID, ""),
                 new Mirror.Selection(List.of("remote-.*"), List.of(), List.of()),
                 0,
                 removal == MirroredInput.EXPIRED,

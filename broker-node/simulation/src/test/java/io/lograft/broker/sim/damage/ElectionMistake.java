@@ -42,7 +42,9 @@ enum ElectionMistake {
                 distortReports(quorum, reports -> reports.filter(lost -> lost.cause() != LostReplica.Cause.RESTART));
             case LOGS_NOT_COMPARED ->
                 distortReports(
-                        quorum, reports -> reports.map(lost -> new LostReplica(lost.partition(), lost.cause(), -1, 0)));
+                        quorum,
+                        reports -> reports.map(
+                                lost -> LostReplica.withoutMissingLog(lost.partition(), lost.cause(), -1, 0)));
             case NO_SPARE_REPORT -> endWaits(cluster);
             case FORMER_MEMBERS_DROPPED -> quorum.distortPartitions(ElectionMistake::withoutEligible);
             case WAIT_NEVER_ENDS ->

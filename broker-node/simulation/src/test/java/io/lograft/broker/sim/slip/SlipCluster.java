@@ -118,6 +118,7 @@ final class SlipCluster implements SimTenant {
                 new TopicDefaults(1, replicas, 2, mode),
                 world.between(0, 1_000),
                 false,
+                false,
                 false);
         machines.await("the topic", () -> administer(create));
     }
