@@ -1,6 +1,5 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -49,15 +48,6 @@ public record QuorumConfig(
     /** Returns a copy that secures the Raft port with TLS. */
     public QuorumConfig securedBy(VoterTls guard) {
         return new QuorumConfig(self, voters, dir, bindHost, timings, limits, Optional.of(guard));
-    }
-
-    /** Returns the default configuration for a broker that is one of these voters. */
-    public static QuorumConfig of(BrokerId self, List<VoterAddress> voters, Path dir, String bindHost) {
-        VoterAddress own = voters.stream()
-                .filter(voter -> voter.broker().equals(self))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("broker " + self + " is not among " + voters));
-        return of(own, voters, dir, bindHost);
     }
 
     /** Returns the default configuration, with timings that suit the number of voters. */

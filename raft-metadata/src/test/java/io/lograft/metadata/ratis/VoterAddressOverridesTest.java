@@ -3,7 +3,6 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,9 @@ class VoterAddressOverridesTest {
         VoterAddressOverrides places = VoterAddressOverrides.UNKNOWN;
         for (String hosts : starts.split(";", -1)) {
             places = places.after(
-                    QuorumConfig.of(new BrokerId(1), addresses(hosts), Path.of("unused"), ""), MEMBERS, FOUNDERS);
+                    QuorumConfig.of(addresses(hosts).getFirst(), addresses(hosts), Path.of("unused"), ""),
+                    MEMBERS,
+                    FOUNDERS);
         }
         return MEMBERS.stream().map(places::of).map(Voter::address).toList();
     }

@@ -31,10 +31,6 @@ public final class ClientConnectionUsageMeter {
         this.sinceMs = sinceMs;
     }
 
-    public boolean isCounted() {
-        return this != UNCOUNTED;
-    }
-
     public ClientSoftware software() {
         return software;
     }

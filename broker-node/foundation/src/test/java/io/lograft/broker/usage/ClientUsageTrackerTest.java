@@ -129,7 +129,7 @@ final class ClientUsageTrackerTest {
                 .hasSize(ConnectionMeters.IDS_MAX + 1)
                 .allMatch(open -> open.key().clientId().length() < 200);
         connection.close();
-        assertThat(connection.of("shop", "late").isCounted()).isFalse();
+        assertThat(connection.of("shop", "late")).isSameAs(ClientConnectionUsageMeter.UNCOUNTED);
         assertThat(ledger.connections()).isEmpty();
     }
 }

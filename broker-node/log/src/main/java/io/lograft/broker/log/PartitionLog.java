@@ -150,11 +150,6 @@ public final class PartitionLog {
         appender.cacheAsFollower(hasReaders);
     }
 
-    /** Checks a batch against the producer states, before it is appended as leader. */
-    public SequenceCheckResult checkSequence(BatchHeader header) {
-        return checkSequence(header, SentSequences.NONE, 0);
-    }
-
     /**
      * Checks a batch, and the sequence information sent with it, against the producer states; see
      * {@link ProducerStates#check(BatchHeader, SentSequences, long)}.

@@ -12,6 +12,7 @@ import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.record.SentSequences;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
@@ -197,7 +198,8 @@ final class CompactionModelTest {
         } else {
             assertThat(later).isEqualTo(expected);
         }
-        producers.forEach((producer, appended) -> assertThat(log.checkSequence(appended.getLast()))
+        producers.forEach((producer, appended) -> assertThat(
+                        log.checkSequence(appended.getLast(), SentSequences.NONE, 0))
                 .as("a retry of the last batch of producer %d is recognised", producer)
                 .isEqualTo(new SequenceCheckResult.Duplicate(
                         appended.getLast().baseOffset(), appended.getLast().lastOffset())));

@@ -16,6 +16,7 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
+import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -272,7 +273,7 @@ final class DamageTest {
         headers.stream()
                 .filter(header -> header.producerId() == PRODUCER && header.nextOffset() <= end)
                 .reduce((one, later) -> later)
-                .ifPresent(last -> assertThat(harness.log.checkSequence(last))
+                .ifPresent(last -> assertThat(harness.log.checkSequence(last, SentSequences.NONE, 0))
                         .as(what)
                         .isInstanceOf(SequenceCheckResult.Duplicate.class));
     }

@@ -21,6 +21,7 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
+import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -328,14 +329,15 @@ final class LogDamageTest {
         assertThatThrownBy(() -> committed(harness.log))
                 .hasMessageContaining("offsets 46 to 46")
                 .hasMessageContaining("from offset 42");
-        assertThat(harness.log.checkSequence(next)).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(harness.log.checkSequence(next, SentSequences.NONE, 0))
+                .isInstanceOf(SequenceCheckResult.Refused.class);
         assertThat(harness.log.openTransactions())
                 .as("what a leader would abort as orphans")
                 .isEmpty();
         harness.log.damage().resumeWrites();
         harness.closeCleanly(END);
         harness.open(1_000);
-        assertThat(harness.log.checkSequence(next)).isEqualTo(SequenceCheckResult.NEW);
+        assertThat(harness.log.checkSequence(next, SentSequences.NONE, 0)).isEqualTo(SequenceCheckResult.NEW);
         assertThatThrownBy(() -> committed(harness.log)).isInstanceOf(DamagedRangeException.class);
         assertRepairs("after a snapshot without the marker");
     }

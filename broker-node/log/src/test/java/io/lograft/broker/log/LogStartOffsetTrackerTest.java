@@ -9,6 +9,7 @@ import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
 import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ final class LogStartOffsetTrackerTest {
 
     private boolean isKnown(LogHarness harness, int sequence) {
         BatchHeader again = BatchHeader.read(Batches.ofProducer(9, 0, sequence, "a value"), 0);
-        return harness.log.checkSequence(again) instanceof SequenceCheckResult.Duplicate;
+        return harness.log.checkSequence(again, SentSequences.NONE, 0) instanceof SequenceCheckResult.Duplicate;
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordBatch;
+import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -186,12 +187,14 @@ final class PartitionLogTest {
         harness.append(Batches.ofProducer(5, 0, 0, "a"), 1, 1_000);
         long laterMs = 1_001 + LogHarness.SMALL.producerExpiry().toMillis();
         harness.log.tick(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
+        assertThat(harness.log.checkSequence(batch, SentSequences.NONE, 0))
+                .isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
         harness.closeCleanly(1);
         harness.open(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
+        assertThat(harness.log.checkSequence(batch, SentSequences.NONE, 0))
+                .isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
         harness.log.expireProducers(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isInstanceOf(SequenceCheckResult.New.class);
+        assertThat(harness.log.checkSequence(batch, SentSequences.NONE, 0)).isInstanceOf(SequenceCheckResult.New.class);
     }
 
     @Test
@@ -288,13 +291,16 @@ final class PartitionLogTest {
         }
         harness.flush();
         BatchHeader tenth = BatchHeader.read(Batches.ofProducer(9, 0, 10, "value 10"), 0);
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(harness.log.checkSequence(tenth, SentSequences.NONE, 0))
+                .isInstanceOf(SequenceCheckResult.Refused.class);
         harness.log.truncateTo(10, 900);
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.New.class);
+        assertThat(harness.log.checkSequence(tenth, SentSequences.NONE, 0)).isInstanceOf(SequenceCheckResult.New.class);
         BatchHeader ninth = BatchHeader.read(Batches.ofProducer(9, 0, 9, "value 9"), 0);
-        assertThat(harness.log.checkSequence(ninth)).isEqualTo(new SequenceCheckResult.Duplicate(9, 9));
+        assertThat(harness.log.checkSequence(ninth, SentSequences.NONE, 0))
+                .isEqualTo(new SequenceCheckResult.Duplicate(9, 9));
         harness.log.startOver(100, 0, List.of());
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(harness.log.checkSequence(tenth, SentSequences.NONE, 0))
+                .isInstanceOf(SequenceCheckResult.Refused.class);
     }
 
     @Test

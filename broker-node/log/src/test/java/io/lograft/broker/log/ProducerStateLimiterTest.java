@@ -10,6 +10,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
+import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.LongStream;
@@ -91,7 +92,7 @@ final class ProducerStateLimiterTest {
 
     private boolean isRefused(long id, int sequence) {
         BatchHeader batch = BatchHeader.read(Batches.ofProducer(id, 0, sequence, "x"), 0);
-        return harness.log.checkSequence(batch) instanceof SequenceCheckResult.Refused;
+        return harness.log.checkSequence(batch, SentSequences.NONE, 0) instanceof SequenceCheckResult.Refused;
     }
 
     @Test
@@ -132,7 +133,8 @@ final class ProducerStateLimiterTest {
 
         assertThat(budget.states()).isBetween(1_400L, 1_600L);
         assertThat(LongStream.range(3_700, 5_000)).allMatch(this::knows);
-        assertThat(harness.log.checkSequence(BatchHeader.read(Batches.ofProducer(STEADY, 0, 45, "x"), 0)))
+        assertThat(harness.log.checkSequence(
+                        BatchHeader.read(Batches.ofProducer(STEADY, 0, 45, "x"), 0), SentSequences.NONE, 0))
                 .isInstanceOf(SequenceCheckResult.Duplicate.class);
         assertThat(budget.refusals().of(OverloadLimitName.PRODUCER_OVERFLOW)).isPositive();
     }

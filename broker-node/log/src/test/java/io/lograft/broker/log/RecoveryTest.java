@@ -9,6 +9,7 @@ import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -232,7 +233,7 @@ final class RecoveryTest {
         assertThat(harness.readFrom(0, 300)).as(what).isEqualTo(content);
         assertThat(harness.log.epochs()).as(what).extracting("epoch").containsExactly(3, 4, 5);
         var retry = Batches.ofProducer(71, 0, 2, "a9", "b9");
-        assertThat(harness.log.checkSequence(BatchHeader.read(retry, 0)))
+        assertThat(harness.log.checkSequence(BatchHeader.read(retry, 0), SentSequences.NONE, 0))
                 .as(what)
                 .isInstanceOf(SequenceCheckResult.Duplicate.class);
         assertThat(harness.log.offsetForTime(1013, Long.MAX_VALUE)).as(what).isPresent();

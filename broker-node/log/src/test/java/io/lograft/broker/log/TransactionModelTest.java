@@ -14,6 +14,7 @@ import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
@@ -144,7 +145,7 @@ final class TransactionModelTest {
                     ? Compactions.batch(fields)
                     : Transactions.batch(id, producer.epoch, producer.nextSequence, fields);
             if (knowsProducers) {
-                assertThat(harness.log.checkSequence(BatchHeader.read(batch, 0)))
+                assertThat(harness.log.checkSequence(BatchHeader.read(batch, 0), SentSequences.NONE, 0))
                         .isEqualTo(SequenceCheckResult.NEW);
             }
             model.add(new Appended(offset, id, records, null));

@@ -7,6 +7,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.BareHost;
 import io.lograft.broker.host.DirectoryReplicaHost;
@@ -184,7 +185,7 @@ public final class TieredBroker implements Clock {
     }
 
     public TieredBroker(long uploadBytesPerSecond, int objectBytes, String... settings) {
-        this(uploadBytesPerSecond, RemoteTransferRateLimiter.unlimited(), objectBytes, settings);
+        this(uploadBytesPerSecond, new RemoteTransferRateLimiter(Pacer.UNLIMITED), objectBytes, settings);
     }
 
     public TieredBroker(
@@ -200,7 +201,13 @@ public final class TieredBroker implements Clock {
 
     /** The broker calls {@code front}, which keeps what is written in {@code written}. */
     public TieredBroker(MemoryStore written, ObjectStore front, RemoteLogLimits limits, String... settings) {
-        this(written, direct -> front, limits, Long.MAX_VALUE, RemoteTransferRateLimiter.unlimited(), settings);
+        this(
+                written,
+                direct -> front,
+                limits,
+                Long.MAX_VALUE,
+                new RemoteTransferRateLimiter(Pacer.UNLIMITED),
+                settings);
     }
 
     private TieredBroker(

@@ -25,10 +25,6 @@ public final class RemoteTransferRateLimiter {
         this.pacer = new Pacer((double) bytesPerSecond, 0);
     }
 
-    public static RemoteTransferRateLimiter unlimited() {
-        return new RemoteTransferRateLimiter(Pacer.UNLIMITED);
-    }
-
     /** Changes the rate. The transfers that are waiting are counted again, at the new rate. */
     public synchronized void limitTo(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;

@@ -15,6 +15,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.group.GroupCoordinatorSettings;
@@ -141,7 +142,7 @@ final class CombinedBroker {
         RemoteLogReader remote = new RemoteLogReader(
                 store,
                 SimTiering.readerSizes(process, CACHE_BYTES),
-                RemoteTransferRateLimiter.unlimited(),
+                new RemoteTransferRateLimiter(Pacer.UNLIMITED),
                 remoteLoop,
                 uploads::reportLostObject);
         member.repairs().readBucketBy(remote.repairs()::read);

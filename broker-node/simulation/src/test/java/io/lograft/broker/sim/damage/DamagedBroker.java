@@ -5,6 +5,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.RemoteLogLimits;
@@ -90,7 +91,7 @@ final class DamagedBroker {
         RemoteLogReader remote = new RemoteLogReader(
                 store,
                 SimTiering.readerSizes(process, CACHE_BYTES),
-                RemoteTransferRateLimiter.unlimited(),
+                new RemoteTransferRateLimiter(Pacer.UNLIMITED),
                 loop,
                 uploads::reportLostObject);
         process.member().repairs().readBucketBy(remote.repairs()::read);

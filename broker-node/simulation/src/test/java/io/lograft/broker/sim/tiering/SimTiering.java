@@ -3,6 +3,7 @@ package io.lograft.broker.sim.tiering;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.read.RemoteLogReader;
@@ -100,7 +101,7 @@ public final class SimTiering {
         RemoteLogReader reader = new RemoteLogReader(
                 calls,
                 readerSizes(process, CACHE_BYTES),
-                RemoteTransferRateLimiter.unlimited(),
+                new RemoteTransferRateLimiter(Pacer.UNLIMITED),
                 loop,
                 uploads::reportLostObject);
         process.member().repairs().readBucketBy(reader.repairs()::read);
