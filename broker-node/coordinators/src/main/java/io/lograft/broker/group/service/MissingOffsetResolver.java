@@ -42,7 +42,8 @@ public record MissingOffsetResolver(Supplier<ClusterImage> image, LongSupplier w
             return CompletableFuture.completedFuture(fetched);
         }
         List<PartitionId> missing = partitions.stream()
-                .filter(id -> !hasOwnOffset(fetched, id) && !fetched.unstable().contains(id))
+                .filter(id ->
+                        !hasOwnOffset(now, fetched, id) && !fetched.unstable().contains(id))
                 .filter(id -> now.partition(id).isPresent())
                 .filter(id ->
                         period.get().covers(now.topic(id.topic()).orElseThrow().name()))
@@ -73,10 +74,13 @@ public record MissingOffsetResolver(Supplier<ClusterImage> image, LongSupplier w
                 });
     }
 
-    /** An offset without a leader epoch may be a mirror's too, because mirrors have set no mark below metadata version 8. */
-    private static boolean hasOwnOffset(GroupReply.Offsets fetched, PartitionId id) {
+    /** In a topic that was mirrored, an offset without a leader epoch may be a copy from before mirrors marked theirs. */
+    private static boolean hasOwnOffset(ClusterImage image, GroupReply.Offsets fetched, PartitionId id) {
         CommittedOffset offset = fetched.offsets().get(id);
-        return offset != null && offset.leaderEpoch() >= 0;
+        return offset != null
+                && offset.leaderEpoch() != CommittedOffset.MIRRORED
+                && (offset.leaderEpoch() >= 0
+                        || image.mirrors().link(id.topic()).isEmpty());
     }
 
     private static GroupReply refusal(String cause) {

@@ -8,9 +8,12 @@ import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.setting.EarliestResetPeriod;
 import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -121,10 +124,15 @@ final class MissingOffsetsTest {
 
     /** Mirrors have stored their offsets in this form below metadata version 8. */
     @Test
-    void soDoesAnOffsetWithoutALeaderEpoch() {
+    void soDoesAnOffsetWithoutALeaderEpochIfItsTopicWasMirrored() {
         set(EarliestResetPeriod.from(ServedBroker.WALL_MS));
-
         commit(LOG_START - 1, -1);
+        assertThat(offsets(fetch(named(), true))).startsWith(LOG_START - 1);
+
+        TopicId topic = FuzzedBroker.TOPIC;
+        broker.metadata()
+                .apply(List.of(new MetadataRecord.LinkRecord(
+                        TopicLink.of(topic, "east", new TopicLink.Origin(topic, List.of("source"))))));
 
         assertThat(offsets(fetch(named(), true))).startsWith(LOG_START);
     }
