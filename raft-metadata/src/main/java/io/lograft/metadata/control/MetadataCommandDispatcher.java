@@ -164,7 +164,7 @@ public final class MetadataCommandDispatcher {
         if (command.version() <= image.metadataVersion()) {
             return new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
         }
-        // A founder still calls the cluster new after a voter of an older build has given it a version of its own.
+        // Stored logs can call a cluster new after a voter of an older build has given it a version of its own.
         boolean isFounding = command.isNewCluster() && image.metadataVersion() == MetadataVersion.FIRST;
         ClusterRecord raised = new ClusterRecord(
                 image.clusterId(),

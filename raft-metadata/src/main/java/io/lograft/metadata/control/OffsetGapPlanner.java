@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Computes the ranges of offsets ({@link OffsetGaps}) that a topic skips after a restore from backup or a mirror
- * failover. The topic may have lost its newest records then, and new records must not reuse their offsets.  Does no I/O.
+ * failover. The topic may have lost its newest records then, and new records must not reuse their offsets. Does no I/O.
  */
 public final class OffsetGapPlanner {
     /** A topic's partitions share so many gaps. A mirror reads them as one setting, of at most 32,767 characters. */

@@ -2,8 +2,10 @@ package io.lograft.metadata.legacy;
 
 import io.lograft.metadata.image.ClusterImage;
 
-/** The differences between the metadata versions up to 9, each with the first version that has it. They all lack what
- * version 10 brought: missing and moved logs, removed directories, lossless epochs, and the names that a mirror keeps. */
+/**
+ * The differences between the metadata versions up to 9, each with the first version that has it. They all lack what
+ * version 10 brought: missing and moved logs, removed directories, lossless epochs, and the names that a mirror keeps.
+ */
 enum LegacyFeature {
     FORGET_BROKER(2),
     KAFKA_ADDRESSES(2),

@@ -65,7 +65,7 @@ final class BrokerSettingsAnnouncer {
 
     /**
      * Completes when this node may be unfenced. A new controller-only node waits until its role is in the metadata, or
-     * it could be given replicas. An existing member does not wait, so that a rolling upgrade can continue.
+     * it could be given replicas. An existing member does not wait.
      */
     CompletableFuture<Void> roleKnown() {
         return roleKnown;

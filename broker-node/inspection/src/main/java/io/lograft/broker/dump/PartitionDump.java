@@ -125,7 +125,7 @@ final class PartitionDump {
      */
     private boolean isLeftover(String name) {
         boolean isLeftover = name.matches(".*\\.(tmp|deleted|cleaned|replaced|swap)");
-        // An epoch mark is named like a leftover, so that older versions delete it.
+        // An epoch mark is named like a leftover, but stays.
         if (isLeftover && !name.endsWith(".epoch.tmp")) {
             out.notice(
                     directory + "/" + name,

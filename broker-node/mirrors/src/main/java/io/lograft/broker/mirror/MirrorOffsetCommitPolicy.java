@@ -21,7 +21,7 @@ import java.util.TreeMap;
  *       here, the group has moved, and the source no longer changes that offset.
  * </ul>
  *
- * <p>A mirrored offset also follows a source that has gone back, as after a reset or an unclean election.  Does no I/O. Not thread-safe.
+ * <p>A mirrored offset also follows a source that has gone back, as after a reset or an unclean election. Does no I/O. Not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     private static final long RENEWAL_MS_MAX = 3_600_000;

@@ -94,7 +94,7 @@ public final class RepairService implements DamagedRangeHandler {
         scrubs.forEach(LogDirectoryScrubber::start);
     }
 
-    /** Changes the settings of the scrub. A rate of 0 pauses it. One thread at a time. */
+    /** Changes the settings of the scrub. One thread at a time. */
     public void reconfigure(ScrubConfig newer) {
         if (!newer.equals(config)) {
             config = newer;
@@ -106,7 +106,7 @@ public final class RepairService implements DamagedRangeHandler {
         repairers.values().forEach(LogDirectoryRepairer::stop);
     }
 
-    /** Returns the scrub of each directory, also while its rate is 0. */
+    /** Returns the scrub of each directory. */
     public List<LogDirectoryScrubber> scrubs() {
         return List.copyOf(scrubs);
     }

@@ -92,7 +92,7 @@ final class BrokerStartup implements MetadataImageListener {
      * Starts log recovery and the controller session. Any thread may call this.
      *
      * @param logConfig the configuration for logs whose topic is not known yet
-     * @param mayWrite the recovery, which is the first to change the log directories, begins once this completes
+     * @param mayWrite the recovery, which converts old log directories, begins once this completes
      * @param mayJoin the broker requests unfencing only once this completes
      */
     void begin(LogConfig logConfig, CompletableFuture<Void> mayWrite, CompletableFuture<Void> mayJoin) {

@@ -97,7 +97,7 @@ record LoadedClusterBackup(
                 .orElseGet(() -> new Owned<>(image.clusterId(), found));
     }
 
-    /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
+    /** Version 0.8.0 or earlier may have restored old metadata. The cluster's restore points are outdated then. */
     static NewestBackup<RestorePoint> pointOf(RestoreBucketLister bucket, ClusterImage image) {
         return LegacyOffsetBackup.belongsTo(image)
                 ? new NewestBackup<>(Optional.empty(), 0, List.of())
