@@ -72,7 +72,7 @@ final class KafkaJaasUserParser {
     }
 
     private void addJaas(String text) {
-        JaasEntry.parse(text).forEach(entry -> entry.passwords().forEach(this::add));
+        JaasEntry.parse(text).forEach(this::addEntry);
     }
 
     private void addJaasFile(String text) {
@@ -85,7 +85,15 @@ final class KafkaJaasUserParser {
                             + " .properties, .yaml or .yml",
                     malformed);
         }
-        entries.forEach(entry -> entry.passwords().forEach(this::add));
+        entries.forEach(this::addEntry);
+    }
+
+    /** JAAS takes a no-break space for a letter, so the user after it would be left out. */
+    private void addEntry(JaasEntry entry) {
+        if (entry.options().keySet().stream().anyMatch(name -> name.indexOf('\u00a0') >= 0)) {
+            throw new IllegalArgumentException("it has a no-break space in a JAAS entry; replace it with a space");
+        }
+        entry.passwords().forEach(this::add);
     }
 
     private void addJaasSettings(Map<String, String> settings) {

@@ -131,6 +131,7 @@ class KafkaJaasUserParserTest {
             A { a.PlainLoginModule required user_a="${file:s3cret}"; };         | has a placeholder
             A { a.PlainLoginModule required user_a="password-placeholder-0"; }; | has a placeholder
             A { a.PlainLoginModule required user_a="interbroker-password-placeholder"; }; | has a placeholder
+            A { a.PlainLoginModule required user_a="x" \u00a0user_b="s3cret"; }; | no-break space
             A { a.PlainLoginModule required user_broker-1="s3cret"; };          | is reserved
             A { a.PlainLoginModule required user_a="s3cret"; a.PlainLoginModule required user_a="x"; }; | different passwords
             """)
