@@ -71,7 +71,10 @@ public final class KafkaClientConfigParser {
                         + keys.getValue());
             }
         }
-        return Stream.of(SERVERS, PROTOCOL, JAAS)
+        Stream<String> ofConsumer = Stream.of(key)
+                .filter(any -> key.matches("consumer\\.(ssl|sasl)\\..+"))
+                .map(any -> key.substring("consumer.".length()));
+        return Stream.concat(Stream.of(SERVERS, PROTOCOL, JAAS), ofConsumer)
                 .filter(plain -> key.endsWith("." + plain) && !settings.containsKey(plain))
                 .findFirst()
                 .map(plain -> "it has " + key + ", but no " + plain + ". Write the source's keys without a prefix");
@@ -79,6 +82,9 @@ public final class KafkaClientConfigParser {
 
     /** Quotes and # may belong to a password, and Java's client takes them so. */
     private static Optional<String> faultOfValue(String key, String value) {
+        if (key.endsWith("basic.auth.user.info")) {
+            return SettingValueChecks.faultOfQuotes(value).map(fault -> key + ": " + fault);
+        }
         if (!key.matches("(bootstrap|security|ssl|sasl|client)\\.[\\w.]+") || key.matches(".*(password|secret)")) {
             return Optional.empty();
         }

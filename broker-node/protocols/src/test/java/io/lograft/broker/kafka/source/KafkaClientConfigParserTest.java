@@ -61,6 +61,8 @@ final class KafkaClientConfigParserTest {
             ssl.ca.location=hunter2 | with ssl.truststore.location
             ssl.key.location=hunter2 | with ssl.keystore.location
             source.sasl.jaas.config=hunter2 | Write the source's keys without a prefix
+            consumer.ssl.keystore.location=hunter2 | but no ssl.keystore.location
+            basic.auth.user.info="ann:hunter2" | basic.auth.user.info: it is in quotes
             sasl.mechanism="PLAIN" | sasl.mechanism: it is in quotes
             sasl.mechanism=PLAIN # hunter2 | sasl.mechanism: it has a comment
             sasl.mechanism=PLAIN~sasl.jaas.config='M required password="hunter2";' | sasl.jaas.config: it is in quotes
