@@ -211,8 +211,12 @@ record LocalClusterLayout(Path directory, LocalClusterPorts ports, int brokerCou
     }
 
     private void checkStart(int brokerId, List<String> sets) {
+        // A path with a name like a$b is accepted only once the broker's directory exists.
         Stream<String> own = config(brokerId, Set.of(OptionalListener.values())).entrySet().stream()
-                .map(setting -> setting.getKey() + "=" + setting.getValue());
+                .map(setting -> setting.getKey() + "="
+                        + (setting.getValue().startsWith(directory + "/")
+                                ? directory.relativize(Path.of(setting.getValue()))
+                                : setting.getValue()));
         try {
             ConfigLoader.load(
                     Optional.empty(),

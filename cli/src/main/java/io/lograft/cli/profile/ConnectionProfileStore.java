@@ -116,11 +116,15 @@ public final class ConnectionProfileStore {
                         name,
                         value(properties, key, SettingValueChecks::faultOf)
                                 .orElseThrow(() -> new IllegalArgumentException(key + " has no value")),
-                        value(properties, name + SECURITY, SettingValueChecks::faultOfPaths)
+                        value(properties, name + SECURITY, ConnectionProfileStore::faultOfPath)
                                 .map(Path::of)));
             }
         }
         return profiles.using(value(properties, USE, SettingValueChecks::faultOf));
+    }
+
+    private static Optional<String> faultOfPath(String text) {
+        return SettingValueChecks.faultOfPaths(text, path -> Files.exists(Path.of(path)));
     }
 
     private static Optional<String> value(

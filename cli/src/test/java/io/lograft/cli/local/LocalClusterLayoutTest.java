@@ -47,6 +47,14 @@ class LocalClusterLayoutTest {
     }
 
     @Test
+    void aNewClusterMayBeInADirectoryOfAnyName() {
+        LocalClusterLayout odd =
+                new LocalClusterLayout(Path.of("/no/a$b #1"), layout(1).ports(), 1);
+
+        assertThat(odd.checked(List.of("balance.mode=off"))).containsOnlyKeys("balance.mode");
+    }
+
+    @Test
     void aSettingMayReferToTheKafkaListener() {
         assertThat(layout(3).checked(List.of("kafka.listener.names=LOCAL")))
                 .containsEntry("kafka.listener.names", "LOCAL");

@@ -142,6 +142,17 @@ class ConnectionProfileCommandTest {
     }
 
     @Test
+    void aDirectoryThatExistsMayHaveAnyName() throws IOException {
+        Path security = Files.createDirectory(home.resolve("a$b #1"));
+        ConnectionProfile profile = new ConnectionProfile("a", "localhost:1", Optional.of(security));
+        ConnectionProfileStore store = new ConnectionProfileStore(environment);
+
+        store.change(all -> all.with(profile));
+
+        assertThat(store.read().byName()).containsEntry("a", profile);
+    }
+
+    @Test
     void aProfileThatCouldNotBeReadIsNotStored() {
         ConnectionProfile profile = new ConnectionProfile("a", "localhost:1", Optional.of(Path.of("/a$b")));
 

@@ -1,12 +1,14 @@
 package io.lograft.broker.text;
 
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Finds the syntax of a shell in the value of a setting. A properties file takes quotes, comments, {@code ~} and
- * variables as part of the value, which is never what their author meant. Each fault names its cure, and quotes
+ * variables as part of the value, which is seldom what their author meant. Each fault names its cure, and quotes
  * nothing of the value. Pure.
  */
 public final class SettingValueChecks {
@@ -16,6 +18,7 @@ public final class SettingValueChecks {
     private static final Pattern COMMENT = Pattern.compile("\\s#");
     private static final Pattern OF_WINDOWS = Pattern.compile("^[A-Za-z]:|\\p{Cntrl}");
     private static final Pattern OTHER_SEPARATOR = Pattern.compile("[:;]\\s*[/~]");
+    private static final Pattern PLAIN_CHILD = Pattern.compile("(.+)/[\\w.+-]+");
 
     private SettingValueChecks() {}
 
@@ -31,12 +34,31 @@ public final class SettingValueChecks {
         return QUOTED.matcher(value.strip()).matches() ? Optional.of("it is in quotes; remove them") : Optional.empty();
     }
 
-    /** Returns the first fault of a path, or of several with commas between them. */
-    public static Optional<String> faultOfPaths(String value) {
+    /**
+     * Returns the first fault of a path, or of several with commas between them. Paths that {@link #arePresent} have
+     * none.
+     */
+    public static Optional<String> faultOfPaths(String value, Predicate<String> exists) {
         return faultOf(value)
-                .or(() -> Stream.of(value.split(",", -1))
-                        .flatMap(path -> faultOfPath(path.strip()).stream())
-                        .findFirst());
+                .or(() ->
+                        paths(value).flatMap(path -> faultOfPath(path).stream()).findFirst())
+                .filter(fault -> !arePresent(value, exists));
+    }
+
+    /**
+     * Returns true if each path exists as it is written, or is a plain name in a directory that does. A path always
+     * means what it says. The checks only keep a directory with an unintended name from being created.
+     */
+    public static boolean arePresent(String value, Predicate<String> exists) {
+        return value.indexOf(0) < 0
+                && paths(value).allMatch(path -> {
+                    Matcher child = PLAIN_CHILD.matcher(path);
+                    return exists.test(path) || (child.matches() && exists.test(child.group(1)));
+                });
+    }
+
+    private static Stream<String> paths(String value) {
+        return Stream.of(value.split(",", -1)).map(String::strip);
     }
 
     private static Optional<String> faultOfPath(String path) {

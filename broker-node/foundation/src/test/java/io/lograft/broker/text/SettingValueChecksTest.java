@@ -10,7 +10,7 @@ class SettingValueChecksTest {
     @ParameterizedTest
     @ValueSource(strings = {"/a, /b ", "./data", "/Ann's clone/data", "/a~b/c#1"})
     void aPathThatMeansWhatItSaysHasNoFault(String paths) {
-        assertThat(SettingValueChecks.faultOfPaths(paths)).isEmpty();
+        assertThat(SettingValueChecks.faultOfPaths(paths, path -> false)).isEmpty();
     }
 
     @ParameterizedTest
@@ -27,6 +27,9 @@ class SettingValueChecksTest {
             /a:/b         | commas
             """)
     void theSyntaxOfAShellIsAFault(String paths, String fault) {
-        assertThat(SettingValueChecks.faultOfPaths(paths)).get().asString().contains(fault);
+        assertThat(SettingValueChecks.faultOfPaths(paths, path -> false))
+                .get()
+                .asString()
+                .contains(fault);
     }
 }

@@ -81,8 +81,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads and checks the configuration. Touches the disk only to read {@code file} and to see whether the log
-     * directories have data.
+     * Reads and checks the configuration. Touches the disk only to read {@code file} and to see whether
+     * directories exist.
      *
      * @param file properties file, absent for none
      * @param environment the process environment
@@ -125,6 +125,13 @@ public final class ConfigLoader {
         String start = "${" + HOME_VARIABLE + "}";
         String home = environment.getOrDefault(HOME_VARIABLE, "");
         return text.startsWith(start) && !home.isEmpty() ? home + text.substring(start.length()) : text;
+    }
+
+    /** The user did not write the installation's path, which may have any name. */
+    private String belowHome(String paths) {
+        String home = environment.getOrDefault(HOME_VARIABLE, "");
+        String rest = home.startsWith("/") && paths.startsWith(home + "/") ? paths.substring(home.length()) : paths;
+        return SettingValueChecks.faultOfPaths(rest, path -> false).isEmpty() ? rest : paths;
     }
 
     private void readFile(Path file) throws ConfigException {
@@ -316,8 +323,9 @@ public final class ConfigLoader {
     private String checkedText(Setting<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
         String text = key.equals(SaslConfigParser.KEYTAB) ? SaslConfigParser.withoutKeytabType(written) : written;
-        Optional<String> fault =
-                PATHS.contains(key) ? SettingValueChecks.faultOfPaths(text) : SettingValueChecks.faultOf(text);
+        Optional<String> fault = PATHS.contains(key)
+                ? SettingValueChecks.faultOfPaths(belowHome(text), LocalMachineProbe.real()::exists)
+                : SettingValueChecks.faultOf(text);
         if (fault.isPresent()) {
             throw BrokerConfigValues.refusal(
                     key, new SettingValue(written, setting.origin()), " (" + fault.get() + ")", key.allowed());

@@ -17,8 +17,8 @@ public final class IneffectiveSettings {
         if (key.equals("kafka.produce.gather.ms")) {
             return Optional.of("has no effect; remove it");
         }
-        if ((key.equals("log.cleaner.enable") && value.equalsIgnoreCase("false"))
-                || (key.equals("log.cleaner.threads") && value.equals("0"))) {
+        if ((key.equals("log.cleaner.enable") && !value.matches("(?i)true|"))
+                || (key.equals("log.cleaner.threads") && !value.matches("[1-9][0-9]*|"))) {
             return Optional.of("is ignored, because compaction cannot be turned off; to keep all records of"
                     + " a topic, remove compact from its cleanup.policy");
         }

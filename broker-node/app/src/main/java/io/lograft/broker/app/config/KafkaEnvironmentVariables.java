@@ -86,7 +86,7 @@ record KafkaEnvironmentVariables(
         boolean isBroker = OF_A_BROKER.stream().anyMatch(kafka::containsKey);
         if (isBroker) {
             // A listener in quotes would not be seen to ask for security.
-            KafkaServerProperties.checkValues(kafka, ORIGIN);
+            KafkaServerProperties.checkValues(kafka, ORIGIN, machine);
         }
         boolean setsAddresses = isBroker && ownAddresses(own).isEmpty();
         List<String> notes = new ArrayList<>();

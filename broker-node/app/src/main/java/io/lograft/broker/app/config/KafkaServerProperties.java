@@ -112,7 +112,7 @@ public record KafkaServerProperties(
     static KafkaServerProperties translate(Map<String, String> written, String origin, LocalMachineProbe machine)
             throws ConfigException {
         List<String> notes = new ArrayList<>();
-        checkValues(written, origin);
+        checkValues(written, origin, machine);
         Map<String, String> kafka = new TreeMap<>(written);
         // Kafka keeps records for ever at any negative retention.
         kafka.replaceAll((name, value) -> name.startsWith("log.retention.") && value.matches("-[0-9]+") ? "-1" : value);
@@ -167,12 +167,18 @@ public record KafkaServerProperties(
      * Refuses quotes and comments, which Kafka takes as part of a value. Passwords and the settings of plugins may have
      * them, and are not used.
      */
-    static void checkValues(Map<String, String> kafka, String origin) throws ConfigException {
+    static void checkValues(Map<String, String> kafka, String origin, LocalMachineProbe machine)
+            throws ConfigException {
         List<ConfigException.Fault> faults = new ArrayList<>();
         kafka.forEach((name, value) -> {
+            Optional<KafkaSettingMappings.Row> row = KafkaSettingMappings.find(name, value);
+            if (ConfigLoader.isPath(row.map(KafkaSettingMappings.Row::key).orElse(name))
+                    && SettingValueChecks.arePresent(value, machine::exists)) {
+                return;
+            }
             boolean isKnown = BrokerConfigKeys.ALL.containsKey(name)
                     || KafkaListenerTranslator.SETTINGS.contains(name)
-                    || KafkaSettingMappings.find(name, value).isPresent();
+                    || row.isPresent();
             if (isKnown && !JaasEntry.isSetting(name) && !name.matches(".*(password|secret|\\.key)")) {
                 SettingValueChecks.faultOf(value)
                         .ifPresent(fault -> faults.add(new ConfigException.Fault(

@@ -545,6 +545,35 @@ class ConfigLoaderTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"a$HOME", "issue #1"})
+    void aDirectoryThatExistsMayHaveAnyName(String name) throws Exception {
+        Path odd = Files.createDirectory(directory.resolve(name));
+        Path file = file("log.dirs=" + odd.resolve("log"));
+        KafkaServerProperties ofKafka = KafkaServerProperties.read(file, List.of(), LocalMachineProbe.real());
+
+        for (LoadedBrokerConfig reading : List.of(read(file), ConfigLoader.read(ofKafka, Map.of()))) {
+            assertThat(reading.config().storage().directories()).containsExactly(odd.resolve("log"));
+        }
+        assertThatThrownBy(() -> read(file("log.dirs=" + odd + "/$DISK"))).hasMessageContaining("is not allowed");
+    }
+
+    @Test
+    void theInstallationMayHaveAnyName() throws Exception {
+        KafkaServerProperties file = KafkaServerProperties.read(
+                file("log.dirs=${LOGRAFT_HOME}/data/server"), List.of(), LocalMachineProbe.real());
+
+        assertThat(ConfigLoader.read(file, Map.of("LOGRAFT_HOME", "/no/a$b #1")).changes())
+                .containsEntry("log.dirs", "/no/a$b #1/data/server");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "false # keep all", "\"false\""})
+    void everyWayToTurnCompactionOffGetsTheWarning(String value) throws Exception {
+        assertThat(read(file("log.cleaner.enable=" + value)).notes())
+                .anyMatch(note -> note.contains("compaction cannot be turned off"));
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "log.dirs=\"/no/such/log\"",
