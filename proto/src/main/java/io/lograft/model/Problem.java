@@ -76,7 +76,9 @@ public enum Problem {
     /** A Kafka Streams application cannot start until an operator resets or releases it, as after a failover. */
     STREAMS_WAITING,
     /** The schema registry refuses new schemas until an operator allows them, because records may name ids that it lacks. */
-    SCHEMA_IDS_PAUSED;
+    SCHEMA_IDS_PAUSED,
+    /** The metadata version has not risen yet, so the protections of the latest one are off. */
+    UPGRADE_UNFINISHED;
 
     /** Returns true if a cluster is still healthy with a finding of this kind. */
     public boolean isNote() {
@@ -89,7 +91,8 @@ public enum Problem {
                     SECURITY,
                     FILES_DIFFER,
                     STREAMS_WAITING,
-                    SCHEMA_IDS_PAUSED -> true;
+                    SCHEMA_IDS_PAUSED,
+                    UPGRADE_UNFINISHED -> true;
             default -> false;
         };
     }

@@ -66,7 +66,7 @@ public final class FakeCluster implements AutoCloseable {
     public final AtomicInteger requestsBeforeLogsOpen = new AtomicInteger();
 
     /** As DescribeCluster tells it. */
-    public volatile int metadataVersion = 10;
+    public volatile int metadataVersion = 11;
 
     /** Whether a topic's description has the ends of its logs. */
     public volatile boolean describesLogs;

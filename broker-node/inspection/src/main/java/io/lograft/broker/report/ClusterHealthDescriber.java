@@ -5,6 +5,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.ClusterHealth;
 import io.lograft.client.QuorumDescription;
 import io.lograft.metadata.access.AccessEntryValidator;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class ClusterHealthDescriber {
         cluster.brokers().forEach(this::addDirectories);
         addPartitions();
         addSingleVoter();
+        addUnfinishedUpgrade();
         if (cluster.gaps().deletionsPaused()) {
             add(Finding.ofCluster(
                             Problem.DELETIONS_PAUSED, "retention and other deletions are paused, so the disks fill")
@@ -161,6 +163,20 @@ public final class ClusterHealthDescriber {
                             brokers(cluster.voters())
                                     + " is the only voter, so no leader can be elected while it is down")
                     .withAdvice("run \"lograft metadata add-voter ID\" for two others"));
+        }
+    }
+
+    /** An operator may hold the version back on purpose, so it is only a note. */
+    private void addUnfinishedUpgrade() {
+        int version = cluster.metadataVersion();
+        if (version >= MetadataVersion.OLDEST_SERVED && version < MetadataVersion.LATEST) {
+            add(
+                    Finding.ofCluster(
+                                    Problem.UPGRADE_UNFINISHED,
+                                    "the metadata version is " + version + ", so the protections of version "
+                                            + MetadataVersion.LATEST + " are off")
+                            .withAdvice(
+                                    "upgrade all brokers; \"lograft metadata upgrade\" then raises it, or names what it waits for"));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.ClusterDescription.Gaps;
 import io.lograft.client.QuorumDescription;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -160,6 +161,20 @@ class ClusterHealthDescriberTest {
                 .singleElement()
                 .asString()
                 .startsWith("the metadata quorum has 2 of 3 voters, and survives no failure");
+    }
+
+    @Test
+    void aMetadataVersionThatHasNotRisenIsNoted() {
+        assertThat(notesAt(MetadataVersion.OLDEST_SERVED)).containsExactly(Problem.UPGRADE_UNFINISHED);
+        assertThat(notesAt(MetadataVersion.LATEST)).isEmpty();
+    }
+
+    private static List<Problem> notesAt(int metadataVersion) {
+        ClusterDescription cluster =
+                ClusterDescriptionFixture.cluster("c", 1, 1, List.of(), metadataVersion, 9, List.of(1), 0, 0, 0, 0);
+        return Snapshots.findings(cluster, Optional.empty(), Map.of()).notes().stream()
+                .map(Finding::kind)
+                .toList();
     }
 
     @Test
