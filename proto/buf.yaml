@@ -18,6 +18,9 @@ breaking:
     - FIELD_NO_DELETE_UNLESS_NAME_RESERVED
     - FIELD_NO_DELETE_UNLESS_NUMBER_RESERVED
   ignore_only:
-    # older_brokers is reserved. It was empty in each cluster that can be upgraded without a stop.
+    # These files have reserved fields that served only clusters below metadata version 10.
     FIELD_NO_DELETE:
+      - src/main/proto/lograft/v1/controller.proto
       - src/main/proto/lograft/v1/diagnostics.proto
+      - src/main/proto/lograft/v1/security.proto
+      - src/main/proto/lograft/v1/transaction_peer.proto
