@@ -237,7 +237,8 @@ final class CoordinatorShardTest {
 
     @Test
     void aBrokerThatDoesNotLeadSaysSo() throws Exception {
-        configure(0, false);
+        configure(0, true);
+        configure(1, false);
         assertThat(ask(shard(), commit(1)).get(20, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
                         GroupReply.Refused.class,
