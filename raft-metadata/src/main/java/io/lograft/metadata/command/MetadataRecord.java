@@ -418,6 +418,17 @@ public sealed interface MetadataRecord {
             BigInteger uploadedTails,
             boolean wasNameReused)
             implements MetadataRecord {
+        /** Creates a record in which no partition is known to be fully uploaded. */
+        public static DeletedTopicRecord withoutKnownUploads(
+                TopicRecord topic,
+                int partitionCount,
+                int replicationFactor,
+                long deletedMs,
+                boolean isPurging,
+                int nextEpoch) {
+            return new DeletedTopicRecord(
+                    topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, BigInteger.ZERO, false);
+        }
 
         public boolean hasTail(int partition) {
             return uploadedTails.testBit(partition);

@@ -14,7 +14,6 @@ import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,15 +96,13 @@ final class RemoteLogMetadataCommandHandler {
                         .orElse(false)
                 || !image.remote().logs(topic.id()).isEmpty();
         return mayHaveObjects
-                ? Optional.of(new DeletedTopicRecord(
+                ? Optional.of(DeletedTopicRecord.withoutKnownUploads(
                         topic.toRecord(),
                         topic.partitions().size(),
                         topic.replicationFactor(),
                         0,
                         false,
-                        RestoreMetadataCommandHandler.nextEpoch(topic),
-                        BigInteger.ZERO,
-                        false))
+                        RestoreMetadataCommandHandler.nextEpoch(topic)))
                 : Optional.empty();
     }
 

@@ -20,7 +20,6 @@ import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -268,15 +267,8 @@ public final class RestoreMetadataCommandHandler {
     /** Describes a topic in the form from which a restore creates it. */
     public static DeletedTopicRecord asDeletedTopic(TopicImage topic) {
         int replicaCount = Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
-        return new DeletedTopicRecord(
-                topic.toRecord(),
-                topic.partitions().size(),
-                replicaCount,
-                0,
-                false,
-                nextEpoch(topic),
-                BigInteger.ZERO,
-                false);
+        return DeletedTopicRecord.withoutKnownUploads(
+                topic.toRecord(), topic.partitions().size(), replicaCount, 0, false, nextEpoch(topic));
     }
 
     /** An epoch above all of the topic's. It leaves one out, which then counts as unclean. */

@@ -18,7 +18,6 @@ import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -111,15 +110,13 @@ final class ClusterRestorePlan {
         int partitionCount =
                 logs.stream().mapToInt(log -> log.topic().partitionCount()).reduce(shape.partitionCount(), Math::max);
         int epoch = logs.stream().mapToInt(log -> log.leaderEpoch() + 2).reduce(epochMin, Math::max);
-        var grown = new DeletedTopicRecord(
+        var grown = DeletedTopicRecord.withoutKnownUploads(
                 withFormerRetention(shape.topic(), logs),
                 partitionCount,
                 shape.replicationFactor(),
                 shape.deletedMs(),
                 shape.isPurging(),
-                shape.nextEpoch(),
-                BigInteger.ZERO,
-                false);
+                shape.nextEpoch());
         return new PlannedTopic(grown.undated(epoch), logs);
     }
 
@@ -181,8 +178,8 @@ final class ClusterRestorePlan {
                 topic.settings(),
                 false);
         add(
-                new DeletedTopicRecord(
-                        record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0, BigInteger.ZERO, false),
+                DeletedTopicRecord.withoutKnownUploads(
+                        record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0),
                 logs);
     }
 
