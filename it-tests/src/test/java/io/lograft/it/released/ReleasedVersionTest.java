@@ -51,6 +51,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("upgrade")
 class ReleasedVersionTest {
+    /** The changelog says what takes their place. */
+    private static final List<String> REMOVED_OPTIONS =
+            List.of("lograft topic restore --replaced-records", "lograft topic restore --key-hash");
+
     /** Where a broker listens and keeps its data is up to the test. */
     private static final Set<String> PLACES =
             Set.of("broker.id", "listeners", "advertised.address", "log.dirs", "metadata.dir", "metadata.voters");
@@ -277,8 +281,11 @@ class ReleasedVersionTest {
     void eachCommandHasItsOptions() {
         for (String line : Release.last().lines("commands.txt")) {
             String command = line.substring(0, line.indexOf(':')).strip();
-            List<String> options =
-                    OPTION.matcher(line).results().map(MatchResult::group).toList();
+            List<String> options = OPTION.matcher(line)
+                    .results()
+                    .map(MatchResult::group)
+                    .filter(option -> !REMOVED_OPTIONS.contains(command + " " + option))
+                    .toList();
             assertThat(optionsOf(command)).as(command).containsAll(options);
         }
     }
