@@ -59,30 +59,33 @@ final class RestParameters {
     /** Adds the fields of a JSON object, if the body is not empty. */
     void addFieldsOf(ByteString body) {
         if (!body.isEmpty()) {
-            JsonBodies.readObject(JsonBodies.withoutByteOrderMark(body), json -> {
+            ByteString object = JsonBodies.withoutByteOrderMark(body);
+            JsonBodies.readObject(object, json -> {
                 for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                    addField(name, json);
+                    addField(name, json, object);
                 }
             });
         }
     }
 
-    private void addField(String name, JsonParser json) throws IOException {
+    private void addField(String name, JsonParser json, ByteString body) throws IOException {
         if (json.nextToken() != JsonToken.START_ARRAY) {
-            addScalar(name, json);
+            addScalar(name, json, body);
             return;
         }
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            addScalar(name, json);
+            addScalar(name, json, body);
         }
     }
 
-    private void addScalar(String name, JsonParser json) throws IOException {
+    private void addScalar(String name, JsonParser json, ByteString body) throws IOException {
         if (!json.currentToken().isScalarValue()) {
             throw RestErrorException.invalid(
                     TopicNameAndConfigValidator.abbreviate(name) + " is neither a string nor a number");
         }
-        if (json.currentToken() != JsonToken.VALUE_NULL) {
+        if (json.currentToken() == JsonToken.VALUE_STRING) {
+            add(name, ByteString.copyFromUtf8(JsonBodies.textOf(json, body)));
+        } else if (json.currentToken() != JsonToken.VALUE_NULL) {
             add(name, ByteString.copyFromUtf8(json.getText()));
         }
     }

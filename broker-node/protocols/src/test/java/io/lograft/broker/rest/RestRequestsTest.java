@@ -431,6 +431,17 @@ final class RestRequestsTest extends RestApiRig {
                                 .build());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Größe 😀", "Gr\\u00f6ße \\ud83d\\ude00"})
+    void aReasonInTheBodyKeepsItsCharacters(String sent) {
+        ask("POST /queues/q/settle", "{'receipt':'held','action':'reject','reason':'" + sent + "'}");
+
+        assertThat(log.requests)
+                .singleElement()
+                .extracting(request -> ((SettleOneRequest) request).getReason())
+                .isEqualTo("Größe 😀");
+    }
+
     /** The simple API then releases the record, which would otherwise wait for its lease to end. */
     @Test
     @Timeout(60)
