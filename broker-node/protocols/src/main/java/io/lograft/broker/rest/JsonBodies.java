@@ -106,6 +106,16 @@ final class JsonBodies {
         }
     }
 
+    /**
+     * Decodes a name or a message of the parser, to quote it in an error. It stays as it is unless its characters are the
+     * bytes of UTF-8 text, which those of an escape or of a cut character are not.
+     */
+    static String readable(String parsed) {
+        ByteString bytes = ByteString.copyFrom(parsed, StandardCharsets.ISO_8859_1);
+        boolean isBytes = bytes.toString(StandardCharsets.ISO_8859_1).equals(parsed);
+        return isBytes && bytes.isValidUtf8() ? bytes.toStringUtf8() : parsed;
+    }
+
     /** Returns why a record with this part of a body is refused, although the other records can be read. */
     static Optional<Failure> textFault(ByteString part) {
         return part.isValidUtf8()
@@ -148,8 +158,9 @@ final class JsonBodies {
             try {
                 reading.read(json);
             } catch (JsonProcessingException malformed) {
-                throw RestErrorException.invalid("the body is malformed at " + JsonText.describe(malformed, json)
-                        + (body.isValidUtf8() ? "" : "; it is not UTF-8 text"));
+                throw RestErrorException.invalid(
+                        "the body is malformed at " + readable(JsonText.describe(malformed, json))
+                                + (body.isValidUtf8() ? "" : "; it is not UTF-8 text"));
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

@@ -175,8 +175,8 @@ final class RestBatchBodyParser {
 
     /** Returns an error that gives its location as a JSON pointer, such as /records/3/value. */
     private RequestFailedException invalid(String what) {
-        return RestErrorException.invalid(
-                TopicNameAndConfigValidator.abbreviate(
-                                json.getParsingContext().pathAsPointer().toString()) + " " + what);
+        return RestErrorException.invalid(TopicNameAndConfigValidator.abbreviate(JsonBodies.readable(
+                        json.getParsingContext().pathAsPointer().toString()))
+                + " " + what);
     }
 }

@@ -62,7 +62,7 @@ final class RestParameters {
             ByteString object = JsonBodies.withoutByteOrderMark(body);
             JsonBodies.readObject(object, json -> {
                 for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                    addField(name, json, object);
+                    addField(JsonBodies.readable(name), json, object);
                 }
             });
         }
