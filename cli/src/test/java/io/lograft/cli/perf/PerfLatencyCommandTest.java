@@ -113,7 +113,7 @@ class PerfLatencyCommandTest {
         assertThat(JsonTrees.longOf(document.get("records"))).isEqualTo(10);
         assertThat(JsonTrees.longOf(document.get("arrived"))).isEqualTo(5);
         assertThat(JsonTrees.longOf(document.get("missing"))).isEqualTo(5);
-        assertThat(document.get("clean").booleanValue()).isFalse();
+        assertThat(JsonTrees.write(document.get("clean"))).isEqualTo("false");
         assertThat(err)
                 .contains("error: NOT_CLEAN: 5 acknowledged records were not read within 3.0 s of their"
                         + " acknowledgement, 0 of them later");

@@ -31,13 +31,18 @@ record Manifest(JsonNode json) {
     }
 
     List<Manifest> list(String path) {
-        return has(path) ? at(path).json.valueStream().map(Manifest::new).toList() : List.of();
+        return has(path)
+                ? JsonTrees.array(at(path).json)
+                        .valueStream()
+                        .map(Manifest::new)
+                        .toList()
+                : List.of();
     }
 
     Map<String, String> texts(String path) {
         Map<String, String> texts = new TreeMap<>();
         if (has(path)) {
-            at(path).json.forEachEntry((key, value) -> texts.put(key, JsonTrees.text(value)));
+            JsonTrees.object(at(path).json).forEachEntry((key, value) -> texts.put(key, JsonTrees.text(value)));
         }
         return texts;
     }

@@ -136,7 +136,7 @@ class TableFaultsTest {
     }
 
     private long rowsReportedIn(String group) {
-        JsonNode tables = JsonTrees.parse(operator.runs("table status -o json --group " + group));
+        JsonNode tables = JsonTrees.array(JsonTrees.parse(operator.runs("table status -o json --group " + group)));
         return tables.isEmpty() ? 0 : JsonTrees.longOf(tables.get(0).get("rows"));
     }
 

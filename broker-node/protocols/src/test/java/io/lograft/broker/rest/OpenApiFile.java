@@ -57,10 +57,10 @@ final class OpenApiFile {
             assertThat(value.propertyStream().map(Map.Entry::getKey)).containsAll(listOf(schema.get("required")));
         }
         if (schema.has("properties")) {
-            value.forEachEntry((name, field) -> assertFits(child(schema, "properties", name), field));
+            JsonTrees.object(value).forEachEntry((name, field) -> assertFits(child(schema, "properties", name), field));
         }
         if (schema.has("items")) {
-            value.forEach(item -> assertFits(child(schema, "items"), item));
+            JsonTrees.array(value).forEach(item -> assertFits(child(schema, "items"), item));
         }
     }
 
