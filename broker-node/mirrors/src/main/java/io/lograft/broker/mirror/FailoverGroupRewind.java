@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The last step of a failover, which sets the {@linkplain FailoverGroupsAtRisk groups at risk} to the first record. It
@@ -38,8 +40,9 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
      *
      * @param madeWritable the topics of this run. In those of an earlier one, a rewound group has read on since. A repeated
      *     command has none, and checks all.
+     * @param reader reads the offsets again, because a coordinator ignores the rewind of a group that has committed meanwhile
      */
-    Result run(MirrorLocalOffsets groups, Set<String> madeWritable) {
+    Result run(MirrorLocalOffsets groups, Set<String> madeWritable, Supplier<MirrorLocalOffsets> reader) {
         ClusterImage image = actions.image();
         Set<String> topics = request.topicsIn(image, link -> link.state() == TopicLink.State.FAILED_OVER);
         long endMs = actions.nowMs() + RETRY_MS;
@@ -57,7 +60,18 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
             }
         });
         Set<String> checked = madeWritable.isEmpty() ? topics : madeWritable;
-        return result(done, groups.movedGroupsAtRisk(image, request.mirror(), checked), "start", refusals);
+        SortedSet<String> moved = groups.movedGroupsAtRisk(image, request.mirror(), checked);
+        if (done.values().stream().anyMatch(offsets -> !offsets.isEmpty())) {
+            MirrorLocalOffsets after = reader.get();
+            moved.addAll(after.movedGroupsAtRisk(image, request.mirror(), checked));
+            // A commit in an open transaction does not show yet, but has kept the rewind from being stored.
+            after.rewinds(image, request.mirror(), topics).forEach((group, offsets) -> {
+                if (!offsets.isEmpty() && done.containsKey(group)) {
+                    moved.add(group);
+                }
+            });
+        }
+        return result(done, moved, "start", refusals);
     }
 
     private void commit(String group, SortedMap<TopicPartition, Long> offsets, long endMs) {

@@ -413,7 +413,8 @@ public final class MirrorChangeOver {
         if (topics.isEmpty()) {
             notes.add("no topic was read-only any more");
         }
-        FailoverGroupRewind.Result rewound = new FailoverGroupRewind(actions, request).run(groups, names());
+        FailoverGroupRewind.Result rewound =
+                new FailoverGroupRewind(actions, request).run(groups, names(), this::readGroups);
         notes.addAll(rewound.notes());
         return new Outcome(names(), List.copyOf(notes), groups, rewound.safeGroups());
     }

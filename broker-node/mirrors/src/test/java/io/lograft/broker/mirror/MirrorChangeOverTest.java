@@ -187,6 +187,25 @@ final class MirrorChangeOverTest {
     }
 
     @Test
+    void aGroupThatCommitsJustBeforeItsRewindIsNotReportedAsRewound() {
+        TopicPartition input = new TopicPartition("a", 0);
+        SortedMap<TopicPartition, Long> starts = new TreeMap<>(Map.of(input, 2L));
+        model.change(new MirrorChange.NameGroupsAtRisk(
+                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("plain", List.of("a"), "transactional", List.of("a")))));
+        model.groups = Optional.of(new MirrorLocalOffsets(List.of(), starts));
+
+        ModelChangeOver.Run failover = model.failOver().until(Action.REWIND);
+        model.groups = Optional.of(new MirrorLocalOffsets(
+                List.of(new Offset(new Group("plain", false, false), input, 6, 0, true)), starts));
+        model.groupsInTransactions = Set.of("transactional");
+
+        assertThat(failover.notes())
+                .noneMatch(note -> note.startsWith("these groups start again"))
+                .anyMatch(note ->
+                        note.startsWith("these groups have committed here") && note.endsWith(": plain, transactional"));
+    }
+
+    @Test
     void theNextStepOfAFailoverDoesNotNameAGroupThatHasReadOnSinceItsRewind() {
         TopicPartition input = new TopicPartition("a", 0);
         model.change(new MirrorChange.NameGroupsAtRisk(

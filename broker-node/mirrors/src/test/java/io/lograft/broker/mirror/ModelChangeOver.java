@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A mirror of the topics "a" and "b", on the real rules of the metadata, with a source and leaders in memory. */
@@ -72,6 +73,8 @@ final class ModelChangeOver {
     final SortedMap<String, SortedMap<TopicPartition, Long>> rewound = new TreeMap<>();
 
     /** Empty while the coordinators here do not answer. */
+    Set<String> groupsInTransactions = Set.of();
+
     Optional<MirrorLocalOffsets> groups = Optional.of(MirrorLocalOffsets.NONE);
 
     private final FuzzedMetadata metadata = new FuzzedMetadata();
@@ -377,8 +380,26 @@ final class ModelChangeOver {
                 if (runningGroups.contains(group)) {
                     throw new RequestFailedException(ErrorCode.GROUP_NOT_EMPTY, "it has members");
                 }
+                groups = groups.map(here -> afterRewind(here, group, offsets));
                 return rewound.put(group, offsets);
             });
+        }
+
+        /** A coordinator ignores the rewind if the group has committed here, also in an open transaction. */
+        private MirrorLocalOffsets afterRewind(
+                MirrorLocalOffsets here, String group, Map<TopicPartition, Long> starts) {
+            List<MirrorLocalOffsets.Offset> offsets = new ArrayList<>(here.offsets());
+            starts.forEach((partition, start) -> {
+                Predicate<MirrorLocalOffsets.Offset> isSame = one ->
+                        one.group().name().equals(group) && one.partition().equals(partition);
+                if (!groupsInTransactions.contains(group)
+                        && offsets.stream().filter(isSame).noneMatch(MirrorLocalOffsets.Offset::isOwn)) {
+                    offsets.removeIf(isSame);
+                    offsets.add(new MirrorLocalOffsets.Offset(
+                            new MirrorLocalOffsets.Group(group, false, false), partition, start, 0, false));
+                }
+            });
+            return new MirrorLocalOffsets(offsets, here.starts());
         }
 
         @Override
