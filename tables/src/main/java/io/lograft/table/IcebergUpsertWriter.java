@@ -138,6 +138,11 @@ final class IcebergUpsertWriter implements IcebergRoundWriter {
             throw InvalidRecordException.ofWrongOption("--unconfirmed delete would delete rows that the source still"
                     + " has; take a snapshot, and let the worker write it first");
         }
+        if (storedCopy.snapshotProgress().isUnfinished()) {
+            throw InvalidRecordException.ofWrongOption("--unconfirmed delete would delete rows that the source still"
+                    + " has, because the newest snapshot has not ended in the table; let the worker write the rest first,"
+                    + " or take another snapshot if that one was aborted");
+        }
         return storedCopy.unconfirmedUpToUs();
     }
 

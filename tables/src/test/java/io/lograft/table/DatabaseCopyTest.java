@@ -224,6 +224,31 @@ class DatabaseCopyTest {
         assertThat(rig.setup.lake.load().rowCount()).isEqualTo(4);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noRowIsDeletedUntilAFullSnapshotHasEndedOrAnotherHasFollowed(boolean isAborted) throws IOException {
+        insert(1, 2, 3, 4);
+        rig.commit();
+        send("r", 1, "'snapshot':'first'", "");
+        send("r", 2, "'snapshot':'true'", "");
+        if (isAborted) {
+            send("u", 1, "", "");
+        }
+        rig.commit();
+
+        assertThatThrownBy(() -> rig.review(Optional.of(UnconfirmedRows.DELETE)))
+                .hasMessageContaining("has not ended");
+
+        if (isAborted) {
+            incrementalSnapshot(1, 2, 3);
+        } else {
+            send("r", 3, "'snapshot':'last'", "");
+        }
+        rig.commit();
+        rig.review(Optional.of(UnconfirmedRows.DELETE));
+        assertThat(rig.rows()).containsExactly("id=1", "id=2", "id=3");
+    }
+
     @Test
     void aSecondSnapshotOfOneRowShowsToo() throws IOException {
         fullSnapshot(1, 2);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param formerColumnIds the columns that the source's row has had, but has lost, in ascending order
  * @param snapshotUs the time at which the newest snapshot has begun. An incremental one does not mark its start, so
  *     each of its records counts
+ * @param snapshotProgress whether the newest snapshot is known to be unfinished
  * @param formerRowsSinceUs the time since which updates have had their former rows, or {@link Long#MAX_VALUE}
  * @param doubts ordered by their times. The last one stays after its rows have gone, because another partition may
  *     still have older records
@@ -25,6 +26,7 @@ public record DatabaseCopyState(
         Change newest,
         List<Integer> formerColumnIds,
         long snapshotUs,
+        SnapshotProgress snapshotProgress,
         long formerRowsSinceUs,
         List<Doubt> doubts,
         long unconfirmedRows) {
@@ -32,6 +34,7 @@ public record DatabaseCopyState(
             new Change(ChangeOrder.NO_TIME, Phase.STREAM, List.of()),
             List.of(),
             ChangeOrder.NO_TIME,
+            new SnapshotProgress(ChangeOrder.NO_TIME, ChangeOrder.NO_TIME),
             Long.MAX_VALUE,
             List.of(),
             0);
@@ -51,6 +54,26 @@ public record DatabaseCopyState(
      *     They include those that the table's owner has dropped
      */
     public record Change(long timeUs, Phase phase, List<Integer> columnIds) {}
+
+    /**
+     * The times of the newest records of snapshots, which may be read in any order.
+     *
+     * @param continuedUs that of a record after which its full snapshot has further ones
+     * @param endedUs that of a full snapshot's last record, or of any record of an incremental one, which marks no end
+     */
+    public record SnapshotProgress(long continuedUs, long endedUs) {
+        /** Returns the progress after this record of a snapshot. */
+        public SnapshotProgress after(Change read) {
+            return switch (read.phase()) {
+                case SNAPSHOT_START, SNAPSHOT -> new SnapshotProgress(Math.max(continuedUs, read.timeUs()), endedUs);
+                case SNAPSHOT_END, STREAM -> new SnapshotProgress(continuedUs, Math.max(endedUs, read.timeUs()));
+            };
+        }
+
+        public boolean isUnfinished() {
+            return continuedUs > endedUs;
+        }
+    }
 
     /**
      * A reason why rows may differ from the source.
@@ -85,6 +108,8 @@ public record DatabaseCopyState(
         json.put("columns", asRanges(newest.columnIds()));
         json.put("formerColumns", asRanges(formerColumnIds));
         json.put("snapshot", snapshotUs);
+        json.put("snapshotContinued", snapshotProgress.continuedUs());
+        json.put("snapshotEnded", snapshotProgress.endedUs());
         json.put("formerRows", formerRowsSinceUs);
         ArrayNode all = JsonTrees.newArray();
         for (Doubt doubt : doubts) {
@@ -121,6 +146,8 @@ public record DatabaseCopyState(
                         idsIn(JsonTrees.text(json.get("columns")))),
                 idsIn(JsonTrees.text(json.get("formerColumns"))),
                 JsonTrees.longOf(json.get("snapshot")),
+                new SnapshotProgress(
+                        JsonTrees.longOf(json.get("snapshotContinued")), JsonTrees.longOf(json.get("snapshotEnded"))),
                 JsonTrees.longOf(json.get("formerRows")),
                 JsonTrees.array(json.get("doubts"))
                         .valueStream()

@@ -5,6 +5,7 @@ import io.lograft.table.commit.DatabaseCopyState;
 import io.lograft.table.commit.DatabaseCopyState.Change;
 import io.lograft.table.commit.DatabaseCopyState.Doubt;
 import io.lograft.table.commit.DatabaseCopyState.Phase;
+import io.lograft.table.commit.DatabaseCopyState.SnapshotProgress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class DatabaseCopyTracker {
     private final NavigableSet<Integer> formerColumnIds;
     private Change newest;
     private long snapshotUs;
+    private SnapshotProgress snapshotProgress;
     private long formerRowsSinceUs;
 
     /** The newest change after which the next one has ended a snapshot, as if that had only one row. */
@@ -61,6 +63,7 @@ public final class DatabaseCopyTracker {
         formerColumnIds = new TreeSet<>(stored.formerColumnIds());
         newest = stored.newest();
         snapshotUs = stored.snapshotUs();
+        snapshotProgress = stored.snapshotProgress();
         formerRowsSinceUs = stored.formerRowsSinceUs();
     }
 
@@ -72,6 +75,7 @@ public final class DatabaseCopyTracker {
         }
         switch (envelope.operation()) {
             case "r" -> {
+                snapshotProgress = snapshotProgress.after(change);
                 // The other records of a full snapshot may be all that the topic still has of it.
                 if (change.phase() == Phase.SNAPSHOT_START || change.phase() == Phase.STREAM) {
                     snapshotUs = Math.max(snapshotUs, timeUs);
@@ -233,7 +237,8 @@ public final class DatabaseCopyTracker {
         List<Integer> former = formerColumnIds.stream()
                 .filter(id -> !newest.columnIds().contains(id))
                 .toList();
-        return new DatabaseCopyState(newest, former, startUs, formerRowsSinceUs, open, unconfirmed.rows());
+        return new DatabaseCopyState(
+                newest, former, startUs, snapshotProgress, formerRowsSinceUs, open, unconfirmed.rows());
     }
 
     /** A snapshot has only one row if no record is missing between its last one and the change before it. */
