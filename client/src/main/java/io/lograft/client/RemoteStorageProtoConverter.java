@@ -86,7 +86,8 @@ final class RemoteStorageProtoConverter {
                 leader.getLogEndOffset(),
                 leader.getLocalBytes(),
                 Duration.ofMillis(leader.getBehindMs()),
-                when(leader.hasLastFailure(), incident(leader.getLastFailure())));
+                when(leader.hasLastFailure(), incident(leader.getLastFailure())),
+                leader.getWaitingGapOffsets());
     }
 
     private static StorageStatus.DeletedTopic deletedTopic(StoredDeletedTopic topic) {

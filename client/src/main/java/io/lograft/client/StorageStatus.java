@@ -142,7 +142,8 @@ public record StorageStatus(
     public record Partition(int number, int leader, Uploaded remote, Optional<Leader> atLeader) {
         /** Returns the number of records that are not uploaded yet, or 0 if the leader did not respond. */
         public long waitingRecords() {
-            return atLeader.map(log -> Math.max(0, log.logEnd() - Math.max(log.start(), remote.end())))
+            return atLeader.map(log ->
+                            Math.max(0, log.logEnd() - Math.max(log.start(), remote.end()) - log.waitingGapOffsets()))
                     .orElse(0L);
         }
     }
@@ -157,6 +158,7 @@ public record StorageStatus(
      * @param localStart offset of the oldest record on the leader's disk
      * @param behind for how long an upload has been due. Waiting for {@code remote.upload.interval.ms} does not count
      * @param lastFailure since this broker became the leader
+     * @param waitingGapOffsets how many of the offsets that are not uploaded yet were skipped after a restore or a failover
      */
     public record Leader(
             long start,
@@ -164,7 +166,18 @@ public record StorageStatus(
             long logEnd,
             long localBytes,
             Duration behind,
-            Optional<Incident> lastFailure) {}
+            Optional<Incident> lastFailure,
+            long waitingGapOffsets) {
+        public Leader(
+                long start,
+                long localStart,
+                long logEnd,
+                long localBytes,
+                Duration behind,
+                Optional<Incident> lastFailure) {
+            this(start, localStart, logEnd, localBytes, behind, lastFailure, 0);
+        }
+    }
 
     /**
      * A deleted topic whose objects are still in the store.

@@ -14,6 +14,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.StoreFailure;
@@ -100,11 +101,17 @@ public record RemoteStorageStatusReporter(
                 .setRemoteEndOffset(extent.endOffset())
                 .setRemoteBytes(extent.sizeBytes())
                 .setUploadedMs(extent.uploadedMs());
-        atLeader(id, led.getOrDefault(id, RemoteUploadStatus.IDLE)).ifPresent(stored::setAtLeader);
+        OffsetGaps gaps = topic.growth().gapsOf(id.partition());
+        atLeader(id, led.getOrDefault(id, RemoteUploadStatus.IDLE)).ifPresent(leader -> {
+            long fromOffset = Math.max(leader.getStartOffset(), extent.endOffset());
+            long endOffset = Math.max(fromOffset, leader.getLogEndOffset());
+            stored.setAtLeader(
+                    leader.setWaitingGapOffsets(endOffset - fromOffset - gaps.countBetween(fromOffset, endOffset)));
+        });
         return stored.build();
     }
 
-    private Optional<StoredPartitionLeader> atLeader(PartitionId id, RemoteUploadStatus state) {
+    private Optional<StoredPartitionLeader.Builder> atLeader(PartitionId id, RemoteUploadStatus state) {
         return replicas.leader(id).map(LocalReplicaDescriber.Leader::log).map(log -> {
             StoredPartitionLeader.Builder leader = StoredPartitionLeader.newBuilder()
                     .setStartOffset(log.logStartOffset())
@@ -115,7 +122,7 @@ public record RemoteStorageStatusReporter(
                     .setLocalBytes(log.sizeBytes())
                     .setBehindMs(state.overdueMs());
             state.lastFailure().map(RemoteStorageStatusReporter::failure).ifPresent(leader::setLastFailure);
-            return leader.build();
+            return leader;
         });
     }
 
