@@ -21,6 +21,7 @@ import io.lograft.wire.WireSchemas;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -61,8 +62,13 @@ public final class SchemaAdmin {
      * The settings of a subject or a context, such as {@code compatibility} and {@code mode}.
      *
      * @param effective its own settings, merged with those of its context and the defaults
+     * @param newIdRefusal why the registry gives no new ids, whatever the mode is
      */
-    public record Config(Map<String, String> own, Map<String, String> effective) {}
+    public record Config(Map<String, String> own, Map<String, String> effective, Optional<String> newIdRefusal) {
+        public Config(Map<String, String> own, Map<String, String> effective) {
+            this(own, effective, Optional.empty());
+        }
+    }
 
     /** Whether a listing includes soft-deleted versions. */
     public enum Listing {
@@ -192,7 +198,10 @@ public final class SchemaAdmin {
         DescribeSchemaConfigResponse response = callAndWait(
                 SchemaServiceGrpc.getDescribeSchemaConfigMethod(),
                 DescribeSchemaConfigRequest.newBuilder().setSubject(subject).build());
-        return new Config(response.getOwnMap(), response.getEffectiveMap());
+        return new Config(
+                response.getOwnMap(),
+                response.getEffectiveMap(),
+                Optional.of(response.getNewIdRefusal()).filter(reason -> !reason.isEmpty()));
     }
 
     /** Changes the named settings. One with an empty value is removed. */

@@ -1,5 +1,6 @@
 package io.lograft.cli.schema;
 
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  lograft schema config orders-value --compatibility FULL_TRANSITIVE"
         })
 final class SchemaConfigCommand extends ConnectedCommand {
-    private record Shown(String subject, Map<String, String> own, Map<String, String> effective) {}
+    private record Shown(String subject, Map<String, String> own, Map<String, String> effective, List<String> notes) {}
 
     @Parameters(
             arity = "0..1",
@@ -70,10 +71,17 @@ final class SchemaConfigCommand extends ConnectedCommand {
             schemas.configure(subject, changes);
         }
         SchemaAdmin.Config config = schemas.config(subject);
-        Shown shown = new Shown(subject, new TreeMap<>(config.own()), new TreeMap<>(config.effective()));
+        Shown shown = new Shown(
+                subject,
+                new TreeMap<>(config.own()),
+                new TreeMap<>(config.effective()),
+                config.newIdRefusal().stream().toList());
         TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         shown.effective()
                 .forEach((key, value) -> table.row(key, value, shown.own().containsKey(key) ? "set" : "inherited"));
-        return CliCommandResult.of(shown, table);
+        return CliCommandResult.of(shown, out -> {
+            out.print(table);
+            shown.notes().forEach(note -> out.println("note: " + TerminalEscaper.escapeLine(note)));
+        });
     }
 }

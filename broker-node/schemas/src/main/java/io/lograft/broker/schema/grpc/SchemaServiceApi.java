@@ -142,6 +142,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
             return DescribeSchemaConfigResponse.newBuilder()
                     .putAllOwn(settings.own())
                     .putAllEffective(settings.effective())
+                    .setNewIdRefusal(changes.newIdRefusal().orElse(""))
                     .build();
         });
     }

@@ -51,6 +51,11 @@ public final class SchemaRegistryWriteService {
         this.newIds = newIds;
     }
 
+    /** Returns why no new id is given now, whatever the mode is. */
+    public Optional<String> newIdRefusal() {
+        return newIds.refusal().map(SchemaRegistryException::getMessage);
+    }
+
     /** A producer whose schema is registered already can start even if the log has no leader. */
     public SchemaVersion register(Caller caller, SchemaRegistrationRequest request) {
         SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
