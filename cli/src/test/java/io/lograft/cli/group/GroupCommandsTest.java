@@ -131,6 +131,18 @@ class GroupCommandsTest {
         assertThat(out).startsWith("released group billing").contains("totals", "SUPPRESS");
     }
 
+    @Test
+    void aWaitIsExplainedAlthoughTheGroupHasMembersAndItsChangelogsAreHidden() {
+        fake.member("billing", "m1", ORDERS_0, ORDERS_1);
+        fake.waitsForRelease("billing");
+        assertThat(run("group", "explain", "billing", "--seconds", "0")).isZero();
+        assertThat(out).contains("waits for you", "you may not see", "group release billing");
+
+        markChangelogs("billing-totals-changelog");
+        assertThat(run("group", "explain", "billing", "--seconds", "0")).isZero();
+        assertThat(out).contains("(billing-totals-changelog)").doesNotContain("you may not see");
+    }
+
     /** The topics keep another setting, because a description without any means that they are hidden. */
     private void markChangelogs(String... topics) {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

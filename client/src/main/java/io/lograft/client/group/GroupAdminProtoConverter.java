@@ -104,7 +104,8 @@ final class GroupAdminProtoConverter {
                         .toList(),
                 progress.partitions().stream()
                         .map(partition -> partition(partition, progress, ends.get(partition), ages.get(partition)))
-                        .toList());
+                        .toList(),
+                group.getWaitsForRelease());
     }
 
     private static GroupDescription.Member member(MemberDescription member, List<TopicPartition> owned) {

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param coordinator the broker that coordinates the group
  * @param members the members, sorted by id
  * @param partitions the partitions that have a committed offset or an owner, sorted
+ * @param waitsForRelease true if a Kafka Streams application with this id cannot join until it is released or reset
  */
 public record GroupDescription(
         String groupId,
@@ -33,11 +34,24 @@ public record GroupDescription(
         int epoch,
         Coordinator coordinator,
         List<Member> members,
-        List<Partition> partitions) {
+        List<Partition> partitions,
+        boolean waitsForRelease) {
 
     public GroupDescription {
         members = List.copyOf(members);
         partitions = List.copyOf(partitions);
+    }
+
+    public GroupDescription(
+            String groupId,
+            String state,
+            String kind,
+            String assignor,
+            int epoch,
+            Coordinator coordinator,
+            List<Member> members,
+            List<Partition> partitions) {
+        this(groupId, state, kind, assignor, epoch, coordinator, members, partitions, false);
     }
 
     /**

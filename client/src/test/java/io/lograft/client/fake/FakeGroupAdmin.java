@@ -102,6 +102,10 @@ public final class FakeGroupAdmin {
         group.setState("Stable").setProtocolName("uniform").setGenerationId(5).addMembers(member);
     }
 
+    public synchronized void waitsForRelease(String groupId) {
+        groups.get(groupId).description.setWaitsForRelease(true);
+    }
+
     public synchronized void assignmentBytes(String groupId, byte[] bytes) {
         groups.get(groupId).description.getMembersBuilder(0).setAssignment(ByteString.copyFrom(bytes));
     }

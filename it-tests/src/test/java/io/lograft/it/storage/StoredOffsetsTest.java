@@ -68,6 +68,7 @@ class StoredOffsetsTest {
         try (Lograft cluster = Lograft.connect(second.bootstrap());
                 Consumer consumer = cluster.consumer()) {
             write(cluster, "new", 80);
+            assertThat(restored.runs("storage status")).containsPattern("orders +tiered, paused +1 +\\d+ +\\d+ +80 ");
             assertThat(copy(cluster, 150, 80))
                     .extracting(ConsumerRecord::valueText)
                     .containsOnly("new");
@@ -105,12 +106,17 @@ class StoredOffsetsTest {
 
     /** The backup has the group of one application, and only the changelog of the other. */
     private void releaseTheStreamsApplications() {
+        try (Lograft cluster = Lograft.connect(second.bootstrap())) {
+            assertThat(cluster.admin().groups().describe("billing").waitsForRelease())
+                    .isTrue();
+        }
         for (String application : List.of("billing", "young")) {
             String release = "group release " + application;
             assertThat(restored.runs("group explain --seconds 0 " + application))
                     .contains(release);
             assertThat(restored.runs(release)).contains(application + "-totals-changelog");
         }
+        assertThat(restored.runs("group explain --seconds 0 billing")).doesNotContain("waits for you");
         assertThat(restored.runs("group release billing")).contains("does not wait");
         assertThat(restored.tries("group release misspelled").err()).contains("UNKNOWN_GROUP");
     }

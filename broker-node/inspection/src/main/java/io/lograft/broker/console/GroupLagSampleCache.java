@@ -62,6 +62,7 @@ final class GroupLagSampleCache {
                 group.epoch(),
                 group.coordinator(),
                 List.of(),
-                partitions);
+                partitions,
+                group.waitsForRelease());
     }
 }

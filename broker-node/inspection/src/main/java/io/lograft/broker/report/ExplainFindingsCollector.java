@@ -28,7 +28,8 @@ public record ExplainFindingsCollector(Admin admin) {
 
     /** Compares two samples of a group, between which {@code passed} has gone by. */
     public List<Finding> ofGroup(GroupDescription before, GroupDescription now, Duration passed) {
-        List<Finding> findings = new ArrayList<>(now.members().isEmpty() ? ofStreams(now.groupId()) : List.of());
+        List<Finding> findings =
+                new ArrayList<>(now.waitsForRelease() ? List.of(ofWaitingGroup(now.groupId())) : List.of());
         findings.addAll(new TransactionFindingsCollector(admin).aboutGroup(now, passed));
         ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
         findings.addAll(atCoordinator(ofCluster, now.coordinator().brokerId()));
@@ -48,11 +49,19 @@ public record ExplainFindingsCollector(Admin admin) {
                 .filter(topic -> StreamsChangelogs.isUnconfirmed(
                         admin.describeTopic(topic).configs()))
                 .toList();
-        return changelogs.isEmpty()
-                ? List.of()
-                : List.of(new Finding(
-                        StreamsChangelogs.reason(changelogs),
-                        "if it is a Kafka Streams application, " + StreamsChangelogs.cure(application)));
+        return changelogs.isEmpty() ? List.of() : List.of(ofWait(application, changelogs));
+    }
+
+    private Finding ofWaitingGroup(String group) {
+        return ofStreams(group).stream()
+                .findFirst()
+                .orElseGet(() -> ofWait(group, List.of("changelogs whose settings you may not see")));
+    }
+
+    private static Finding ofWait(String application, List<String> changelogs) {
+        return new Finding(
+                StreamsChangelogs.reason(changelogs),
+                "if it is a Kafka Streams application, " + StreamsChangelogs.cure(application));
     }
 
     /** Diagnoses a queue from its description. */

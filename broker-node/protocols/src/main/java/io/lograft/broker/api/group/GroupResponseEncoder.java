@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.OpaqueBytes;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.BrokerEndpoint;
@@ -125,7 +126,8 @@ public final class GroupResponseEncoder {
     }
 
     /** The description of a group, or the failure that takes its place. */
-    static GroupDescription description(String groupId, GroupReply reply, BrokerEndpoint coordinator) {
+    static GroupDescription description(
+            String groupId, GroupReply reply, BrokerEndpoint coordinator, ClusterImage image) {
         GroupDescription.Builder description = GroupDescription.newBuilder().setGroupId(groupId);
         switch (reply) {
             case GroupReply.Described described -> {
@@ -136,6 +138,8 @@ public final class GroupResponseEncoder {
                         .setGenerationId(group.generation())
                         .setProtocolName(group.protocolName())
                         .setProtocolType(group.protocolType())
+                        .setWaitsForRelease(
+                                !image.unconfirmedChangelogs(groupId).isEmpty())
                         .setKind(group.kind().toString());
                 group.members().forEach(member -> description.addMembers(member(member)));
                 group.pending()

@@ -275,7 +275,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         for (String groupId : groupIds) {
             parts.add(coordinators
                     .handle(request.apply(groupId), new CompletableFuture<>())
-                    .thenApply(reply -> GroupResponseEncoder.description(groupId, reply, self)));
+                    .thenApply(reply -> GroupResponseEncoder.description(groupId, reply, self, state.image())));
         }
         GrpcUnaryResponder.respondLater(client, Futures.all(parts).thenApply(response));
     }
