@@ -334,7 +334,13 @@ public final class MirrorAdmin {
 
     /** Returns the present state, and the groups that {@link #promote} would name for the offsets that are here now. */
     public Ending planPromotion(String name, Collection<String> topics) {
-        return plan(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics));
+        return planPromotion(name, topics, List.of());
+    }
+
+    /** Like {@link #planPromotion(String, Collection)}, and fails if one of these kinds of findings cannot be accepted. */
+    public Ending planPromotion(String name, Collection<String> topics, Collection<String> accepted) {
+        return plan(
+                EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).addAllAcceptedFindings(accepted));
     }
 
     /** Returns the present state, and the groups that {@link #failOver} would name now. */

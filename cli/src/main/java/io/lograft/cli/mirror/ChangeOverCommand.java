@@ -10,9 +10,13 @@ import io.lograft.cli.WaitNotice;
 import io.lograft.cli.mirror.MirrorCommand.MirrorSubcommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorAdmin;
+import io.lograft.client.MirrorDescription;
+import io.lograft.client.MirrorFinding;
 import io.lograft.model.Amount;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -30,11 +34,14 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
     @Option(
             names = "--dry-run",
             description = "Show the present state and the groups that would be rewound, and change nothing.")
-    private boolean isDryRun;
+    boolean isDryRun;
 
     abstract CheckedChangeOver plan(MirrorAdmin mirrors);
 
     abstract CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout);
+
+    /** Throws if the command must fail after it has printed its result. */
+    abstract void requireSuccess(CheckedChangeOver result);
 
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
@@ -74,14 +81,7 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
                         groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
                     }
                 })
-                .then(() -> {
-                    if (this instanceof FailOver && !isDryRun && !groups.isEmpty()) {
-                        throw new CliFailure(
-                                "UNSAFE_CHANGE",
-                                "the topics are writable, but " + Amount.present(groups.size(), "group")
-                                        + " not rewound; stop their consumers, and run the printed reset-offsets commands, unless you have done that since the failover");
-                    }
-                });
+                .then(() -> requireSuccess(done));
     }
 
     /** {@code mirror promote}. */
@@ -90,10 +90,16 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
             description = {
                 "Make mirrored topics writable, without losing a record. Stop the source's producers first.",
                 "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only.",
-                "If \"mirror check\" would then find a problem, it refuses, and leaves the source as it was."
+                "If \"mirror check\" would then find a problem, it refuses, and leaves the source as it was. A --dry-run fails at such a problem too."
             },
             footer = {"", "Example:", "  lograft mirror promote old"})
     static final class Promote extends ChangeOverCommand {
+        /** A promotion of topics that are writable already checks nothing. */
+        private static final Set<String> WRITABLE_STATES = Set.of("promoted", "failed-over");
+
+        /** A promotion waits until these findings have passed. */
+        private static final Set<String> AWAITED_KINDS = Set.of("partitions-behind", "producers-writing");
+
         @Option(
                 names = "--accept",
                 paramLabel = "KIND",
@@ -104,13 +110,39 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
         @Override
         CheckedChangeOver plan(MirrorAdmin mirrors) {
             return new CheckedChangeOver(
-                    mirrors.planPromotion(name, topics),
+                    mirrors.planPromotion(name, topics, accepted),
                     CheckedChangeOver.findingsOf(() -> mirrors.check(name, topics)));
         }
 
         @Override
         CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout) {
             return CheckedChangeOver.promote(mirrors, name, topics, timeout, accepted);
+        }
+
+        @Override
+        void requireSuccess(CheckedChangeOver result) {
+            List<String> causes = isDryRun ? causesOfRefusal(result) : List.of();
+            if (!causes.isEmpty()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "the promotion would be refused as long as there is: " + String.join(", ", causes));
+            }
+        }
+
+        private List<String> causesOfRefusal(CheckedChangeOver plan) {
+            List<String> states = plan.ending().partitions().stream()
+                    .map(MirrorDescription.Partition::state)
+                    .toList();
+            if (!states.isEmpty() && WRITABLE_STATES.containsAll(states)) {
+                return List.of();
+            }
+            Stream<String> kinds = plan.findings().stream()
+                    .filter(MirrorFinding::isSerious)
+                    .map(MirrorFinding::kind)
+                    .filter(kind -> !AWAITED_KINDS.contains(kind) && !accepted.contains(kind))
+                    .distinct();
+            return Stream.concat(kinds, states.contains("failed") ? Stream.of("a failed partition") : Stream.empty())
+                    .toList();
         }
     }
 
@@ -133,6 +165,17 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
         @Override
         CheckedChangeOver execute(MirrorAdmin mirrors, Duration timeout) {
             return CheckedChangeOver.failOver(mirrors, name, topics, timeout);
+        }
+
+        @Override
+        void requireSuccess(CheckedChangeOver result) {
+            int groupCount = result.ending().groupsAtRisk().size();
+            if (!isDryRun && groupCount > 0) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "the topics are writable, but " + Amount.present(groupCount, "group")
+                                + " not rewound; stop their consumers, and run the printed reset-offsets commands, unless you have done that since the failover");
+            }
         }
     }
 }

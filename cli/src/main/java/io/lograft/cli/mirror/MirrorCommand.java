@@ -130,7 +130,8 @@ public final class MirrorCommand extends ParentOnlyCommand {
         @Option(
                 names = "--topic",
                 paramLabel = "PATTERN",
-                description = "Also copy the topics that match this regular expression, or end its exclusion.")
+                description =
+                        "Also copy the topics that match this regular expression, or end its exclusion. Any other exclusion still applies.")
         private List<String> included = List.of();
 
         @Option(

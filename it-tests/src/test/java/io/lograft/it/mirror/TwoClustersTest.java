@@ -15,6 +15,7 @@ import io.lograft.client.Producer;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.TopicPartition;
@@ -39,6 +40,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -268,6 +270,41 @@ class TwoClustersTest {
                     .isEmpty();
             holder.close(Duration.ZERO);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void theCommandsSayWhatWouldNotWork() throws Exception {
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap())) {
+            old.admin().schemas().register("orders-value", recordOfTwoLongs("Payment", "account", "cents"));
+            write(east, "orders", 1);
+            lograft(west, "mirror create old --exclude pii.* --from " + east.kafkaBootstrap())
+                    .orFail();
+            awaitEnd(cluster, "old", "orders-0", 1);
+        }
+        Operator operator = new Operator(west);
+        operator.sees("broker config", "schema.ids.paused");
+
+        SoftAssertions softly = new SoftAssertions();
+        softly.assertThat(operator.runs("schema config")).contains("READWRITE", "note: the registry gives no ids");
+        softly.assertThat(operator.tries("mirror alter old --topic pii.cards").err())
+                .contains("the exclusion 'pii.*'");
+        Shell.Result plan = operator.tries("mirror promote old --dry-run");
+        softly.assertThat(plan.status()).isEqualTo(1);
+        softly.assertThat(plan.err()).contains("would be refused", "schemas-not-copied");
+        softly.assertThat(operator.tries("mirror promote old --dry-run --accept schemas-not-copied")
+                        .status())
+                .isZero();
+        for (String command : List.of("mirror promote old --dry-run", "mirror promote old")) {
+            softly.assertThat(operator.tries(command + " --accept misspelled").err())
+                    .contains("retention-shorter")
+                    .doesNotContain("paused", "topic-deleted", "partitions-behind", "producers-writing");
+        }
+        softly.assertThat(operator.tries("mirror alter old --topic pii.* --topic pii.cards")
+                        .status())
+                .isZero();
+        softly.assertAll();
     }
 
     @Test

@@ -64,6 +64,14 @@ public enum FindingKind {
         return isSerious;
     }
 
+    /** A promotion waits at some serious findings, and is always refused at others. */
+    public boolean canBeAccepted() {
+        return switch (this) {
+            case PARTITIONS_BEHIND, PRODUCERS_WRITING, PAUSED, TOPIC_DELETED -> false;
+            default -> isSerious;
+        };
+    }
+
     /** Returns the name that scripts see. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

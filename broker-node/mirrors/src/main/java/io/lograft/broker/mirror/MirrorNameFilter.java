@@ -18,6 +18,9 @@ public final class MirrorNameFilter {
     private static final int PATTERNS_MAX = 1_000;
     private static final int CHARS_MAX = 100_000;
 
+    /** A pattern that is written as a topic's name, whether its dots are escaped or not. */
+    private static final Pattern NAME = Pattern.compile("([\\w.-]|\\\\[.-])+");
+
     private final List<Pattern> topics;
     private final List<Pattern> excludedTopics;
     private final List<Pattern> groups;
@@ -31,10 +34,21 @@ public final class MirrorNameFilter {
         selector = new MirrorTopicSelector(selection);
     }
 
-    /** Throws as the constructor does. */
-    public static void validate(Mirror.Selection selection) {
-        List.of(selection.topics(), selection.excludedTopics(), selection.groups())
-                .forEach(MirrorNameFilter::compiled);
+    /** Throws if one of these patterns names a topic that an exclusion leaves out all the same. */
+    public void requireNotExcluded(List<String> included) {
+        for (String pattern : included.stream().filter(NAME::matches).toList()) {
+            String name = pattern.replace("\\", "");
+            for (Pattern exclusion : excludedTopics) {
+                if (exclusion.matches(name)) {
+                    throw new RequestFailedException(
+                            ErrorCode.INVALID_REQUEST,
+                            "topic " + TopicNameAndConfigValidator.abbreviate(name)
+                                    + " would not be copied, because the exclusion '"
+                                    + TopicNameAndConfigValidator.abbreviate(exclusion.pattern())
+                                    + "' matches it. End that by giving it with --topic, and name with --exclude what must still be left out");
+                }
+            }
+        }
     }
 
     private static List<Pattern> compiled(List<String> patterns) {

@@ -111,14 +111,14 @@ final class MirrorChangeOverService {
     }
 
     private static Set<String> acceptedIn(EndMirrorRequest wireRequest) {
-        List<String> serious = Stream.of(FindingKind.values())
-                .filter(FindingKind::isSerious)
+        List<String> acceptable = Stream.of(FindingKind.values())
+                .filter(FindingKind::canBeAccepted)
                 .map(FindingKind::word)
                 .toList();
-        if (!serious.containsAll(wireRequest.getAcceptedFindingsList())) {
+        if (!acceptable.containsAll(wireRequest.getAcceptedFindingsList())) {
             throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
-                    "only these kinds of findings can be accepted: " + String.join(", ", serious));
+                    "only these kinds of findings can be accepted: " + String.join(", ", acceptable));
         }
         return Set.copyOf(wireRequest.getAcceptedFindingsList());
     }

@@ -223,11 +223,12 @@ public final class MirrorRuntime implements AutoCloseable {
                         }));
     }
 
-    /** Throws for a pattern that is not valid, which the controller must never get. */
+    /** Throws for a pattern that is not valid, which the controller must never get, and for a name that stays excluded. */
     private static MirrorChange selection(Mirror mirror, AlterMirrorRequest request) {
         Mirror.Selection added = MirrorNameFilter.withListsSplit(
                 new Mirror.Selection(request.getIncludedTopicsList(), request.getExcludedTopicsList(), List.of()));
-        MirrorNameFilter.validate(mirror.selection().with(added.topics(), added.excludedTopics()));
+        new MirrorNameFilter(mirror.selection().with(added.topics(), added.excludedTopics()))
+                .requireNotExcluded(added.topics());
         return new MirrorChange.Select(mirror.name(), added.topics(), added.excludedTopics());
     }
 
