@@ -118,7 +118,7 @@ class RecoveredApplicationsTest {
         east.kill(east.ids());
 
         start(west, "west", uploadsTo(bucket));
-        westAdmin.runs("cluster restore --execute --from " + bucket);
+        releaseStreams(westAdmin.runs("cluster restore --execute --from " + bucket));
         assertTheShopIsWholeIn(west);
     }
 
@@ -264,7 +264,16 @@ class RecoveredApplicationsTest {
     }
 
     private void failOver() {
-        assertThat(westAdmin.runs("mirror failover east")).doesNotContain("could skip records");
+        String printed = westAdmin.runs("mirror failover east");
+        assertThat(printed).doesNotContain("could skip records");
+        releaseStreams(printed);
+    }
+
+    /** Takes the step that the recovery has printed. The next run of the applications has no local stores. */
+    private void releaseStreams(String printed) {
+        String release = "group release " + GROUP;
+        assertThat(printed).contains("lograft " + release);
+        assertThat(westAdmin.runs(release)).contains("continues with billing-counts-changelog");
     }
 
     private static void awaitNoMembers(ClusterProcesses brokers) {
