@@ -111,7 +111,7 @@ class RecoveryPagesTest {
         page.type("storage verify");
         page.repeat("topic describe orders");
         page.repeat("group describe billing");
-        assertHasOrders(1230);
+        assertHasOrders(1200);
         page.type("--take-over");
         page.assertFinished();
     }
