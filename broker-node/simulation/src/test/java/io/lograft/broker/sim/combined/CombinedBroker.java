@@ -163,7 +163,9 @@ final class CombinedBroker {
                 topic(InternalTopic.OFFSETS),
                 barrier,
                 new MissingOffsetResolver(
-                        session::image, member.clocks()::wallMs, new PeerLogStartLookup(member.peers())));
+                        session::image,
+                        () -> run.mistake().forEarliestReset(member.clocks().wallMs()),
+                        new PeerLogStartLookup(member.peers())));
         transactionCoordinators = transactionCoordinators();
         transactions = new TransactionCoordinatorService(
                 transactionCoordinators, groupCoordinators, member.registry(), producerIds::next, session::image);
@@ -288,6 +290,7 @@ final class CombinedBroker {
                 transactionCoordinators.peerService(),
                 queues.peerService(),
                 restores.service(),
+                new LogStartService(this),
                 new GroupServiceApi(groupCoordinators, groups, state, facts),
                 new QueueServiceApi(
                         shareGroups(),

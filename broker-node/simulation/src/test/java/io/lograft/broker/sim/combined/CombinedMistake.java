@@ -18,6 +18,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,8 @@ enum CombinedMistake {
     PURGED_INPUT_NOT_HELD(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
     /** The retention of a restored topic does not wait for its groups. */
     RESTORED_INPUT_EXPIRES_UNREAD(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
+    /** A group whose offsets were not restored gets none, so its consumers apply {@code auto.offset.reset}. */
+    NO_EARLIEST_RESET(Invariant.NO_INPUT_SKIPPED_AFTER_RESTORE),
     /** A dead letter names its record by the topic's name and the offset alone. */
     LETTERS_NAME_ONLY_THE_OFFSET(Invariant.SETTLED_IS_FINAL);
 
@@ -103,6 +106,11 @@ enum CombinedMistake {
             }
         }
         world.after(LOOK_MS, () -> watchReplicas(world, process));
+    }
+
+    /** Returns the time by which a coordinator tells whether a missing offset still means the first record. */
+    long forEarliestReset(long wallMs) {
+        return this == NO_EARLIEST_RESET ? wallMs + Duration.ofDays(365).toMillis() : wallMs;
     }
 
     /** The store as a restore sees it. */

@@ -67,7 +67,8 @@ final class CombinedRun {
                 schemas,
                 new Healers(this),
                 new PointOperator(this),
-                new Audits(this));
+                new Audits(this),
+                new LatestReader(this));
     }
 
     /** Runs to the end, and throws a {@link SimulationFailure} where something is broken. */
