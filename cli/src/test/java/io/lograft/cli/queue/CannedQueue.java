@@ -2,6 +2,7 @@ package io.lograft.cli.queue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
 import io.lograft.proto.v1.CommandQueueRequest;
@@ -14,8 +15,11 @@ import io.lograft.proto.v1.DescribeQueueRequest;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.RedriveQueueRequest;
+import io.lograft.proto.v1.RedriveQueueResponse;
 import io.lograft.proto.v1.ResetQueueRequest;
 import io.lograft.proto.v1.ResetQueueResponse;
+import io.lograft.wire.GrpcErrors;
 
 /** Answers for any name with one queue on one partition, in which the key "ä" pauses. Changes have no effect. */
 public final class CannedQueue extends QueueServiceGrpc.QueueServiceImplBase {
@@ -61,6 +65,12 @@ public final class CannedQueue extends QueueServiceGrpc.QueueServiceImplBase {
                 .setCause("WAITING")
                 .setAttempts(1);
         answer(out, CommandQueueResponse.newBuilder().addReports(report).build());
+    }
+
+    @Override
+    public void redriveQueue(RedriveQueueRequest request, StreamObserver<RedriveQueueResponse> out) {
+        out.onError(GrpcErrors.exception(
+                ErrorCode.INVALID_REQUEST, "queue '" + request.getQueue() + "' has no dead-letter topic"));
     }
 
     @Override

@@ -172,7 +172,12 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void describeQuorum(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> out) {
-        out.onNext(DescribeQuorumResponse.newBuilder()
+        out.onNext(quorum());
+        out.onCompleted();
+    }
+
+    DescribeQuorumResponse quorum() {
+        return DescribeQuorumResponse.newBuilder()
                 .setLeaderId(1)
                 .setTerm(7)
                 .addVoters(VoterState.newBuilder()
@@ -186,8 +191,7 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
                         .setLag(97)
                         .setSilentMs(5)
                         .setStalled(cluster.hasStalledVoter))
-                .build());
-        out.onCompleted();
+                .build();
     }
 
     @Override

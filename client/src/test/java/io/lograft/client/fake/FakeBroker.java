@@ -72,12 +72,13 @@ final class FakeBroker {
     }
 
     void start(int atPort) throws IOException {
+        FakeAdminService admin = new FakeAdminService(cluster);
         List<ServerServiceDefinition> services = List.of(
                 new MetadataApi().bindService(),
-                new FakeAdminService(cluster).bindService(),
+                admin.bindService(),
                 new FakeDirectoryService().bindService(),
                 new FakeOperationsService().bindService(),
-                new FakeDiagnosticsService(id).bindService(),
+                new FakeDiagnosticsService(id, this::description, admin::quorum).bindService(),
                 new FakeStorageService().bindService(),
                 new FakeSecurityService().bindService(),
                 produce.bindService(),
@@ -156,16 +157,20 @@ final class FakeBroker {
         }
     }
 
+    private DescribeClusterResponse description() {
+        return DescribeClusterResponse.newBuilder()
+                .setClusterId(cluster.clusterId)
+                .setAnsweredBy(id)
+                .setMetadataVersion(cluster.metadataVersion)
+                .setControllerId(cluster.controllerId)
+                .addAllBrokers(cluster.describeBrokers())
+                .build();
+    }
+
     private final class MetadataApi extends MetadataServiceGrpc.MetadataServiceImplBase {
         @Override
         public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> out) {
-            out.onNext(DescribeClusterResponse.newBuilder()
-                    .setClusterId(cluster.clusterId)
-                    .setAnsweredBy(id)
-                    .setMetadataVersion(cluster.metadataVersion)
-                    .setControllerId(cluster.controllerId)
-                    .addAllBrokers(cluster.describeBrokers())
-                    .build());
+            out.onNext(description());
             out.onCompleted();
         }
 

@@ -2,19 +2,40 @@ package io.lograft.client.fake;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.proto.v1.ClientAtBroker;
+import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.DescribeHealthRequest;
+import io.lograft.proto.v1.DescribeHealthResponse;
+import io.lograft.proto.v1.DescribeQuorumResponse;
 import io.lograft.proto.v1.DiagnoseBrokerRequest;
 import io.lograft.proto.v1.DiagnoseBrokerResponse;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.ListClientsRequest;
 import io.lograft.proto.v1.ListClientsResponse;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Knows a small client at one broker, and a client that is the busiest only if its two brokers are added up. */
 final class FakeDiagnosticsService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
     private final int brokerId;
+    private final Supplier<DescribeClusterResponse> cluster;
+    private final Supplier<DescribeQuorumResponse> quorum;
 
-    FakeDiagnosticsService(int brokerId) {
+    FakeDiagnosticsService(
+            int brokerId, Supplier<DescribeClusterResponse> cluster, Supplier<DescribeQuorumResponse> quorum) {
         this.brokerId = brokerId;
+        this.cluster = cluster;
+        this.quorum = quorum;
+    }
+
+    @Override
+    public void describeHealth(DescribeHealthRequest request, StreamObserver<DescribeHealthResponse> client) {
+        DescribeHealthResponse.Builder health =
+                DescribeHealthResponse.newBuilder().setCluster(cluster.get());
+        if (!request.getTopicsOnly()) {
+            health.setQuorum(quorum.get());
+        }
+        client.onNext(health.build());
+        client.onCompleted();
     }
 
     @Override

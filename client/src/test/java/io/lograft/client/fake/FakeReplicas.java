@@ -12,6 +12,7 @@ import io.lograft.proto.v1.DescribeBalanceRequest;
 import io.lograft.proto.v1.DescribeBalanceResponse;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.proto.v1.DescribeQuorumResponse;
 import io.lograft.proto.v1.DescribeStorageRequest;
 import io.lograft.proto.v1.DescribeStorageResponse;
 import io.lograft.proto.v1.DescribeTopicsRequest;
@@ -80,7 +81,11 @@ public final class FakeReplicas {
         return new FakeCluster(
                 1,
                 broker -> List.<BindableService>of(
-                        new MetadataApi(), new AdminApi(), new BalanceApi(), new StorageApi()));
+                        new MetadataApi(),
+                        new FakeDiagnosticsService(1, this::description, DescribeQuorumResponse::getDefaultInstance),
+                        new AdminApi(),
+                        new BalanceApi(),
+                        new StorageApi()));
     }
 
     /** A partition whose replicas are all in sync, led by the first. */
@@ -218,18 +223,22 @@ public final class FakeReplicas {
                         .build();
     }
 
+    private DescribeClusterResponse description() {
+        DescribeClusterResponse.Builder answer =
+                DescribeClusterResponse.newBuilder().setControllerId(1);
+        synchronized (this) {
+            brokers.forEach((id, broker) ->
+                    answer.addBrokers(broker.clone().setReplicaCount((int) partitions.values().stream()
+                            .filter(partition -> partition.getReplicasList().contains(id))
+                            .count())));
+        }
+        return answer.build();
+    }
+
     private final class MetadataApi extends MetadataServiceGrpc.MetadataServiceImplBase {
         @Override
         public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> out) {
-            DescribeClusterResponse.Builder answer =
-                    DescribeClusterResponse.newBuilder().setControllerId(1);
-            synchronized (FakeReplicas.this) {
-                brokers.forEach((id, broker) ->
-                        answer.addBrokers(broker.clone().setReplicaCount((int) partitions.values().stream()
-                                .filter(partition -> partition.getReplicasList().contains(id))
-                                .count())));
-            }
-            out.onNext(answer.build());
+            out.onNext(description());
             out.onCompleted();
         }
 
