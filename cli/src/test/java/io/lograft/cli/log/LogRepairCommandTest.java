@@ -54,7 +54,13 @@ final class LogRepairCommandTest {
                 .isEqualTo("no log is too damaged to open; to check all records, run: lograft log dump --verify\n");
         assertThat(run(2, "log", "repair", segment.toString())).contains("neither a log directory");
 
-        Files.delete(segment.resolveSibling("partition.metadata"));
+        Path identity = segment.resolveSibling("partition.metadata");
+        Files.delete(identity);
+        run(0, "log", "repair", partition);
+        assertThat(identity).as("restored from the inventory").exists();
+
+        Files.delete(identity);
+        Files.createDirectory(identity);
         assertThat(run(1, "log", "repair", partition)).contains("cannot be repaired");
     }
 
