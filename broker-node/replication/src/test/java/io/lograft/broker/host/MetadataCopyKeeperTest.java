@@ -98,7 +98,7 @@ final class MetadataCopyKeeperTest {
                 PartitionLeaderAndIsrFixture.leaderAndIsr(
                         HostFixture.SELF,
                         2,
-                        Optional.empty(),
+                        Optional.of(HostFixture.SELF),
                         0,
                         0,
                         List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, 2, true, false, true, false)),

@@ -120,17 +120,20 @@ final class TombstonesGoneTest {
     void aFollowerThatHasNotHeardOfLeavingTheIsrWaitsBeforeItStartsOver() {
         ReplicaFixture f = inSyncAndAskedToStartOver(15, 12);
 
+        assertThat(f.seen(ReplicaEffect.ReportMissingRecords.class)).isEmpty();
         assertThat(f.seen(ReplicaEffect.FailReplica.class)).isEmpty();
         assertThat(f.seen(ReplicaEffect.StartOverAt.class)).isEmpty();
         assertThat(f.seen(ReplicaEffect.SendUnfollow.class)).hasSize(1);
     }
 
     @Test
-    void aMemberOfTheIsrThatLacksNothingStopsRatherThanStartOver() {
+    void aMemberOfTheIsrThatLacksNothingReportsTheLeaderRatherThanStartOver() {
         ReplicaFixture f = inSyncAndAskedToStartOver(10, 8);
 
-        assertThat(f.seen(ReplicaEffect.FailReplica.class)).hasSize(1);
+        assertThat(f.only(ReplicaEffect.ReportMissingRecords.class).highWatermark())
+                .isEqualTo(6);
         assertThat(f.seen(ReplicaEffect.StartOverAt.class)).isEmpty();
+        assertThat(f.log.logEndOffset()).isEqualTo(10);
     }
 
     private static ReplicaFixture inSyncAndAskedToStartOver(long highWatermark, long tombstonesGoneBelow) {
