@@ -91,10 +91,7 @@ class VoterReplacementStepsTest {
                 List.of());
     }
 
-    /**
-     * Creates a description without {@code belowMinimumPartitions}, {@code examples} and {@code gaps}, for backward
-     * compatibility.
-     */
+    /** Creates a description without partitions below their minimum ISR size, examples or gaps. */
     private static ClusterDescription cluster(
             String clusterId,
             int answeredBy,

@@ -7,10 +7,7 @@ import java.util.List;
 public final class ClusterDescriptionFixture {
     private ClusterDescriptionFixture() {}
 
-    /**
-     * Creates a description without {@code belowMinimumPartitions}, {@code examples} and {@code gaps}, for backward
-     * compatibility.
-     */
+    /** Creates a description without partitions below their minimum ISR size, examples or gaps. */
     public static ClusterDescription cluster(
             String clusterId,
             int answeredBy,

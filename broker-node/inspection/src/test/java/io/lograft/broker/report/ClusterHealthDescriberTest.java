@@ -229,7 +229,7 @@ class ClusterHealthDescriberTest {
         return Snapshots.findings(cluster, quorum, Map.of()).sentences();
     }
 
-    /** Creates a description without {@code wrongClocks}, for backward compatibility. */
+    /** Creates a description without wrong clocks. */
     private static QuorumDescription quorum(
             int leaderId,
             long term,
