@@ -233,8 +233,7 @@ class ApplicationsGuideDatabaseTest {
             }
         }
 
-        sql(PageProgram.after("### Upgrade an outbox", "docs/upgrades/changed-behavior.md", "sql")
-                .source());
+        sql(PageProgram.after("### Upgrade an outbox", "CHANGELOG.md", "sql").source());
         start("python", OUTBOX);
         awaitEmptyOutbox();
 
