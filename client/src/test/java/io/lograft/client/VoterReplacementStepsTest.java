@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.QuorumDescription.Voter;
+import io.lograft.client.fake.QuorumDescriptionFixture;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.stream.Stream;

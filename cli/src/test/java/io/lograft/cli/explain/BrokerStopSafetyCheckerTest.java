@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
-import io.lograft.client.QuorumDescriptionFixture;
 import io.lograft.client.TopicDescription;
+import io.lograft.client.fake.QuorumDescriptionFixture;
 import io.lograft.model.TopicId;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.lograft.client;
+package io.lograft.client.fake;
 
+import io.lograft.client.QuorumDescription;
 import java.util.List;
 
 /** Creates values of {@code QuorumDescription} for tests, with defaults for the parts that a test does not care about. */
