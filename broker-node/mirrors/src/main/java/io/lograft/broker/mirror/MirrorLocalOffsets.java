@@ -100,12 +100,13 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
 
     /**
      * Returns the offsets. A group at risk that has not committed here needs all records, also once it is rewound, so it
-     * stands where the copied records began for it.
+     * stands at the first record that any copied offset may need. If no offsets were ever copied, that is offset 0. The log
+     * start here would hide what was deleted while the offsets waited.
      */
     private List<Offset> withGroupsAtRisk(ClusterImage image, String mirror, Predicate<String> isFailedOver) {
         List<Offset> all = new ArrayList<>(offsets);
         Set<Map.Entry<String, TopicPartition>> present = offsets.stream()
-                .filter(offset -> offset.isOwn() || offset.offset() < starts.getOrDefault(offset.partition(), 0L))
+                .filter(offset -> offset.isOwn() || offset.offset() < firstNeeded(image, offset.partition()))
                 .map(offset -> Map.entry(offset.group().name(), offset.partition()))
                 .collect(Collectors.toSet());
         image.mirrors()
@@ -117,16 +118,12 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
                         .filter(partition ->
                                 starts.containsKey(partition) && !present.contains(Map.entry(group, partition)))
                         .forEach(partition -> {
-                            long sourceStart = linkOf(image, partition)
-                                    .map(link ->
-                                            link.hold(partition.partition()).sourceStartOffset())
-                                    .orElse(-1L);
                             all.removeIf(offset -> offset.group().name().equals(group)
                                     && offset.partition().equals(partition));
                             all.add(new Offset(
                                     new Group(group, false, false),
                                     partition,
-                                    sourceStart < 0 ? starts.get(partition) : sourceStart,
+                                    firstNeeded(image, partition),
                                     0,
                                     false));
                         }));
@@ -135,13 +132,17 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
 
     /** Returns the groups and queues that need records which this cluster lacks, by name. */
     public SortedMap<String, Loss> losses(ClusterImage image, String mirror, Set<String> failedOverTopics) {
+        Set<Map.Entry<String, TopicPartition>> outOfRange = offsets.stream()
+                .filter(offset -> !offset.group().isQueue() && offset.offset() < starts.get(offset.partition()))
+                .map(offset -> Map.entry(offset.group().name(), offset.partition()))
+                .collect(Collectors.toSet());
         SortedMap<String, Loss> losses = new TreeMap<>();
         for (Offset offset : withGroupsAtRisk(image, mirror, failedOverTopics::contains)) {
             long count = expiredCount(image, offset) + missingCount(image, offset);
             if (count > 0) {
                 Loss before = losses.getOrDefault(offset.group().name(), new Loss(0, new TreeSet<>(), new TreeSet<>()));
                 before.topics().add(offset.partition().topic());
-                if (!offset.group().isQueue() && offset.offset() < starts.get(offset.partition())) {
+                if (outOfRange.contains(Map.entry(offset.group().name(), offset.partition()))) {
                     before.belowStart().add(offset.partition());
                 }
                 losses.put(
@@ -160,6 +161,13 @@ public record MirrorLocalOffsets(List<Offset> offsets, SortedMap<TopicPartition,
         return sourceStart < 0
                 ? offset.expiredCount()
                 : Math.clamp(starts.get(offset.partition()) - sourceStart, 0L, offset.expiredCount());
+    }
+
+    /** Returns the source's log start from before the copied offsets were read, or 0 if none is stored. */
+    private static long firstNeeded(ClusterImage image, TopicPartition partition) {
+        return linkOf(image, partition)
+                .map(link -> Math.max(0, link.hold(partition.partition()).sourceStartOffset()))
+                .orElse(0L);
     }
 
     /** Counts the offsets between a group's offset and the log start, and those in the gaps ahead of it. */

@@ -90,8 +90,7 @@ final class MirrorHoldTest {
     @Test
     void aFailoverKeepsTheRecordsForAGroupThatIsYetToBeRewound() {
         copy(snapshot(1, Map.of("stage", 2L)), Optional.empty());
-        model.change(new MirrorChange.NameGroupsAtRisk(
-                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("stage", List.of("a")))));
+        putStageAtRisk();
         model.failOver().notes();
 
         follow(ModelChangeOver.END);
@@ -151,6 +150,24 @@ final class MirrorHoldTest {
     }
 
     @Test
+    void aGroupAtRiskIsNamedWithAllDeletedRecordsIfNoOffsetsWereEverCopied() {
+        putStageAtRisk();
+
+        assertThat(lossesFromStart(5)).as("before its rewind").containsExactly(stageLoses(5));
+        assertThat(lossesFromStart(5, at("stage", 5))).as("after its rewind").containsExactly(stageLoses(5));
+        assertThat(lossesFromStart(0)).as("with nothing deleted").isEmpty();
+    }
+
+    @Test
+    void aGroupAtRiskAlsoLacksTheDeletedRecordsBeforeItsCopiedOffset() {
+        copy(snapshot(1, Map.of("stage", 3L)), Optional.empty());
+        putStageAtRisk();
+
+        assertThat(lossesFromStart(5, at("stage", 3))).containsExactly(stageLoses(4, IN));
+        assertThat(lossesFromStart(5, at("stage", 0))).containsExactly(stageLoses(5, IN));
+    }
+
+    @Test
     void theGapsOfAHoldAreBoundedAndGoWhenTheOffsetsHavePassedThem() {
         for (long from = 10; from < 1_000; from += 10) {
             model.change(new MirrorChange.Skip(id, new TopicLink.Gap(from, from + 1)));
@@ -159,6 +176,22 @@ final class MirrorHoldTest {
 
         assertThat(hold().movedTo(new MirrorHold(981, 981, List.of())).gaps())
                 .containsExactly(new TopicLink.Gap(990, 991));
+    }
+
+    private void putStageAtRisk() {
+        model.change(new MirrorChange.NameGroupsAtRisk(
+                ModelChangeOver.MIRROR, new TreeMap<>(Map.of("stage", List.of("a")))));
+    }
+
+    private SortedMap<String, MirrorLocalOffsets.Loss> lossesFromStart(long logStart, Offset... offsets) {
+        return new MirrorLocalOffsets(List.of(offsets), new TreeMap<>(Map.of(IN, logStart)))
+                .losses(model.image(), ModelChangeOver.MIRROR, Set.of("a"));
+    }
+
+    private static Map.Entry<String, MirrorLocalOffsets.Loss> stageLoses(long count, TopicPartition... belowStart) {
+        return Map.entry(
+                "stage",
+                new MirrorLocalOffsets.Loss(count, new TreeSet<>(Set.of("a")), new TreeSet<>(Set.of(belowStart))));
     }
 
     private void follow(long offset) {
