@@ -10,7 +10,6 @@ import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.setting.StreamsChangelogs;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +63,8 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
 
     /**
      * Finds the changelogs that the mirror leaves out although it copies their application's offsets. That application
-     * would continue with empty stores, and no marked changelog would make it wait.
+     * would continue with empty stores, and no marked changelog would make it wait. A name may fit several
+     * applications, so it is reported if any of them is selected.
      */
     public Stream<MirrorFinding> ofChangelogs(SourceClusterMetadata view) {
         List<String> selected = selected();
@@ -73,20 +73,12 @@ public record GroupFindings(CheckedTopics topics, SortedMap<String, GroupState> 
                 ofTopics.unselected(view)
                         .map(SourceClusterMetadata.Topic::name)
                         .filter(StreamsChangelogs::isChangelog)
-                        .filter(name ->
-                                applicationOf(name).filter(selected::contains).isPresent())
+                        .filter(name -> selected.stream().anyMatch(group -> StreamsChangelogs.mayBelongTo(name, group)))
                         .toList(),
                 "a Kafka Streams application would continue with empty state stores, because the mirror copies its"
                         + " offsets, but not these changelogs",
                 name -> "reset the application before it starts here, or before the change-over run \""
                         + ofTopics.include(name) + "\". If an --exclude matches the name, give that pattern instead");
-    }
-
-    /** Of several ids that begin a changelog's name, the longest is the most likely. */
-    private Optional<String> applicationOf(String changelog) {
-        return source.keySet().stream()
-                .filter(group -> StreamsChangelogs.mayBelongTo(changelog, group))
-                .max(Comparator.comparingInt(String::length));
     }
 
     /** Returns the selected groups and queues that read the topics. */

@@ -317,6 +317,7 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         change(new MirrorChange.Select("old", List.of(), List.of(".*-totals-changelog")));
         var offsets = Map.of(ORDERS, SourceClusterClient.Position.atOffset(3, ""));
         groups.put("count", new GroupState(false, offsets, GroupState.Kind.CONSUMERS, Map.of(), Set.of()));
+        // The name does not tell whether "count-v2-totals-changelog" belongs to this group or to "count".
         groups.put("count-v2", new GroupState(false, Map.of(), GroupState.Kind.CONSUMERS, Map.of(), Set.of()));
         List.of("count-totals-changelog", "count-v2-totals-changelog", "other-totals-changelog", "count-sums-changelog")
                 .forEach(this::offer);
@@ -325,7 +326,8 @@ final class MirrorComparisonTest implements MirrorTargetAccessControl {
         assertThat(findings())
                 .filteredOn(MirrorFinding::isSerious)
                 .extracting(MirrorFinding::kind, MirrorFinding::subjects)
-                .containsExactly(tuple("changelog-not-copied", List.of("count-totals-changelog")));
+                .containsExactly(
+                        tuple("changelog-not-copied", List.of("count-totals-changelog", "count-v2-totals-changelog")));
     }
 
     @Test
