@@ -1,14 +1,21 @@
 package io.lograft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +38,23 @@ final class SupportedVersionCheckTest {
             assertThat(printed.contains("needs metadata version 10, and the cluster has 9"))
                     .as(printed)
                     .isEqualTo(isRefused);
+        }
+    }
+
+    @Test
+    void aStartingBrokerIsAwaitedUntilTheDeadline() {
+        try (FakeCluster cluster = new FakeCluster(1);
+                Lograft client = Lograft.connect(LograftOptions.of(cluster.bootstrap()))) {
+            ClusterDescription started = client.admin().describeCluster();
+            cluster.clusterId = "";
+            cluster.metadataVersion = 0;
+            ClusterDescription starting = client.admin().describeCluster();
+
+            assertThat(SupportedVersionCheck.awaitMetadata(
+                            List.of(starting, started).iterator()::next, Deadline.unlimited()))
+                    .isSameAs(started);
+            assertThatThrownBy(() -> SupportedVersionCheck.awaitMetadata(() -> starting, new Deadline(Duration.ZERO)))
+                    .hasMessageContaining("still starting");
         }
     }
 }
