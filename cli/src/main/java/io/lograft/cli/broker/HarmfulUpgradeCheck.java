@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 
-/** Refuses to raise old metadata if that would take the rights of users, or the position of a queue. */
+/** Refuses to raise old metadata if that would take the rights of users, or the position of a queue. Each check throws {@link CliFailure} with the cure. */
 final class HarmfulUpgradeCheck {
     /** The only metadata version, that of Lograft 0.2.0, at which all users of {@code ca.crt} had their common names. */
     private static final int COMMON_NAMES_VERSION = 4;
@@ -33,16 +33,11 @@ final class HarmfulUpgradeCheck {
         this.stored = stored;
     }
 
-    /** Throws {@link CliFailure} with the cure. */
-    void check() throws IOException {
-        checkUserNames();
-        if (stored.metadataVersion() < MIRRORED_QUEUES_VERSION) {
-            checkQueues();
-        }
-    }
-
     /** The metadata has neither cluster's queues, so any queue here may have the name of one at the source. */
-    private void checkQueues() {
+    void checkQueues() {
+        if (stored.metadataVersion() >= MIRRORED_QUEUES_VERSION) {
+            return;
+        }
         boolean hasQueues = stored.topic(InternalTopic.QUEUES.topicName())
                 .filter(TopicImage::internal)
                 .isPresent();

@@ -54,17 +54,26 @@ final class OldClusterGuard {
         Optional<ClusterImage> stored = storedMetadata();
         boolean isOld = stored.map(image -> image.metadataVersion() < MetadataVersion.OLDEST_SERVED)
                 .orElseGet(directories::mayBelongToOldCluster);
+        OptionalInt running = isOld ? runningVersion(stored) : OptionalInt.empty();
         if (stored.isPresent()) {
-            new HarmfulUpgradeCheck(config, stored.get()).check();
+            HarmfulUpgradeCheck harm = new HarmfulUpgradeCheck(config, stored.get());
+            harm.checkUserNames();
+            // If the cluster is raised already, this broker only lags, and its metadata says nothing about the mirrors.
+            if (running.orElse(0) < MetadataVersion.OLDEST_SERVED) {
+                harm.checkQueues();
+            }
         }
-        if (isOld) {
-            checkStopped(stored);
+        // A broker of this version never serves at an old metadata version, so one that does is an older build.
+        if (running.orElse(MetadataVersion.OLDEST_SERVED) < MetadataVersion.OLDEST_SERVED) {
+            throw new CliFailure(
+                    ErrorCode.UNSUPPORTED_VERSION.name(),
+                    "nothing was changed: " + MetadataVersion.describeTooOld(running.getAsInt()));
         }
     }
 
     /** Returns the voter's metadata, or else a log directory's copy. A broker of 0.6.0 or earlier may have neither. */
     private Optional<ClusterImage> storedMetadata() throws IOException {
-        Optional<MetadataBackup> found = QuorumRestore.salvage(BrokerDirectoryLayout.quorum(config));
+        Optional<MetadataBackup> found = metadataOfVoter();
         for (Path directory : config.storage().directories()) {
             if (found.isEmpty() && BrokerDirectoryLayout.isLogDirectory(directory)) {
                 found = MetadataCopyFile.read(new NioFileStore(directory));
@@ -73,19 +82,23 @@ final class OldClusterGuard {
         return found.map(MetadataBackup::image);
     }
 
-    /** A broker of this version never serves at an old metadata version, so one that does is an older build. */
-    private void checkStopped(Optional<ClusterImage> stored) {
-        OptionalInt running = otherBrokers(stored)
+    /** A directory that cannot be read tells nothing. A voter's start reports it, and other brokers do not need it. */
+    private Optional<MetadataBackup> metadataOfVoter() {
+        try {
+            return QuorumRestore.salvage(BrokerDirectoryLayout.quorum(config));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the highest metadata version at which another broker of this cluster serves, if any does. */
+    private OptionalInt runningVersion(Optional<ClusterImage> stored) {
+        return otherBrokers(stored)
                 .flatMap(address -> describe(address).stream())
                 .filter(cluster ->
                         stored.stream().allMatch(own -> own.clusterId().equals(cluster.clusterId())))
                 .mapToInt(ClusterDescription::metadataVersion)
                 .max();
-        if (running.orElse(MetadataVersion.OLDEST_SERVED) < MetadataVersion.OLDEST_SERVED) {
-            throw new CliFailure(
-                    ErrorCode.UNSUPPORTED_VERSION.name(),
-                    "nothing was changed: " + MetadataVersion.describeTooOld(running.getAsInt()));
-        }
     }
 
     private Stream<InetSocketAddress> otherBrokers(Optional<ClusterImage> stored) {

@@ -3,21 +3,34 @@ package io.lograft.cli.broker;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.host.MetadataCopyFile;
+import io.lograft.client.fake.FakeCluster;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.QuorumRestore;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HarmfulUpgradeCheckTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
@@ -25,17 +38,63 @@ class HarmfulUpgradeCheckTest {
 
     @Test
     void aStandbyWithQueuesOfItsOwnMustPauseItsMirror() throws ConfigException {
-        assertThatThrownBy(standby(6, Mirror.State.RUNNING, QUEUES)::check)
+        assertThatThrownBy(standby(6, Mirror.State.RUNNING, QUEUES)::checkQueues)
                 .hasMessageContaining("lograft mirror pause east");
 
-        assertThatCode(standby(6, Mirror.State.PAUSED, QUEUES)::check).doesNotThrowAnyException();
-        assertThatCode(standby(7, Mirror.State.RUNNING, QUEUES)::check).doesNotThrowAnyException();
-        assertThatCode(standby(6, Mirror.State.RUNNING, InternalTopic.TRANSACTIONS.topicName())::check)
+        assertThatCode(standby(6, Mirror.State.PAUSED, QUEUES)::checkQueues).doesNotThrowAnyException();
+        assertThatCode(standby(7, Mirror.State.RUNNING, QUEUES)::checkQueues).doesNotThrowAnyException();
+        assertThatCode(standby(6, Mirror.State.RUNNING, InternalTopic.TRANSACTIONS.topicName())::checkQueues)
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aLaggingBrokerMayJoinAClusterThatIsRaisedAlready(@TempDir Path root) throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            cluster.clusterId = "west";
+            OldClusterGuard guard = new OldClusterGuard(configOfOldStandby(root, cluster));
+
+            cluster.metadataVersion = 6;
+            assertThatThrownBy(guard::check).hasMessageContaining("lograft mirror pause east");
+            cluster.metadataVersion = MetadataVersion.OLDEST_SERVED;
+            assertThatCode(guard::check).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void theCopyIsJudgedIfTheMetadataDirectoryCannotBeRead(@TempDir Path root) throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            BrokerConfig config = configOfOldStandby(root, cluster);
+            QuorumConfig quorum = BrokerDirectoryLayout.quorum(config);
+            Files.createDirectories(quorum.dir().resolve("raft/" + new UUID(1, 1) + "/current/log_0-1"));
+            assertThatThrownBy(() -> QuorumRestore.salvage(quorum)).isInstanceOf(IOException.class);
+
+            assertThatThrownBy(new OldClusterGuard(config)::check).hasMessageContaining("lograft mirror pause east");
+        }
+    }
+
+    private static BrokerConfig configOfOldStandby(Path root, FakeCluster voter) throws IOException, ConfigException {
+        Path logs = Files.createDirectory(root.resolve("logs"));
+        Files.writeString(logs.resolve("meta.properties"), "broker.epoch=1\n");
+        Files.write(
+                logs.resolve(MetadataCopyFile.NAME),
+                new MetadataBackup(image(6, Mirror.State.RUNNING, QUEUES), 0).toBytes());
+        return ConfigLoader.load(
+                Optional.empty(),
+                Map.of(),
+                List.of(
+                        "broker.id=2",
+                        "log.dirs=" + logs,
+                        "metadata.dir=" + root.resolve("metadata"),
+                        "metadata.voters=1@" + voter.bootstrap().replace(":", ":7401/")));
     }
 
     private static HarmfulUpgradeCheck standby(int metadataVersion, Mirror.State state, String internalTopic)
             throws ConfigException {
+        return new HarmfulUpgradeCheck(
+                ConfigLoader.load(Optional.empty(), Map.of(), List.of()), image(metadataVersion, state, internalTopic));
+    }
+
+    private static ClusterImage image(int metadataVersion, Mirror.State state, String internalTopic) {
         Mirror mirror = new Mirror(
                 "east",
                 new Mirror.Source("east:9092", "", "source", ""),
@@ -43,7 +102,7 @@ class HarmfulUpgradeCheckTest {
                 0,
                 false,
                 state);
-        ClusterImage image = ClusterImage.empty()
+        return ClusterImage.empty()
                 .apply(
                         1,
                         List.of(
@@ -53,7 +112,6 @@ class HarmfulUpgradeCheckTest {
                                 new MetadataRecord.MirrorRecord(mirror),
                                 new MetadataRecord.LinkRecord(TopicLink.of(
                                         ORDERS, "east", new TopicLink.Origin(ORDERS, List.of("source"))))));
-        return new HarmfulUpgradeCheck(ConfigLoader.load(Optional.empty(), Map.of(), List.of()), image);
     }
 
     private static MetadataRecord topic(TopicId id, String name, boolean isInternal) {

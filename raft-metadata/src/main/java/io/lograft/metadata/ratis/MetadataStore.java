@@ -118,7 +118,7 @@ final class MetadataStore implements AutoCloseable {
 
     /** Opens the store, or makes an empty one. */
     static MetadataStore open(Path dir) throws IOException {
-        RocksDB.loadLibrary();
+        RocksDbLibrary.require();
         Files.createDirectories(dir);
         LRUCache cache = new LRUCache(8 << 20);
         Options options = options(cache);
@@ -145,7 +145,7 @@ final class MetadataStore implements AutoCloseable {
      * @throws DamagedStoreException if a file is damaged, missing or of another time
      */
     static Header read(Path dir, Consumer<byte[]> values) throws IOException {
-        RocksDB.loadLibrary();
+        RocksDbLibrary.require();
         try (Options options = new Options().setInfoLogLevel(InfoLogLevel.FATAL_LEVEL);
                 org.rocksdb.Logger silent = new SilentLogger(options)) {
             // Without a logger of ours RocksDB would begin a log file in the directory.
