@@ -4,11 +4,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ControllerServiceGrpc;
 import io.lograft.proto.v1.DescribeVoterRequest;
+import io.lograft.proto.v1.DescribeVoterResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,27 +19,34 @@ record VoterVersionSurvey(BrokerId self, GrpcTransport transport) {
     private static final long TIMEOUT_MS = 3_000;
 
     CompletableFuture<Boolean> isMajorityUpgraded(VoterSet voters) {
-        List<VoterAddress> all = voters.addresses();
+        List<Voter> all = voters.voters();
         return CompletableFuture.supplyAsync(
                 () -> all.stream()
-                                .filter(voter -> voter.broker().equals(self) || isUpgraded(voter))
+                                .filter(voter -> voter.address().broker().equals(self) || isUpgraded(voter))
                                 .count()
                         > all.size() / 2,
                 task -> Thread.ofVirtual().name("voter-versions").start(task));
     }
 
-    private boolean isUpgraded(VoterAddress voter) {
-        ManagedChannel channel = transport.channel(voter.host(), voter.grpcPort());
+    private boolean isUpgraded(Voter voter) {
+        ManagedChannel channel =
+                transport.channel(voter.address().host(), voter.address().grpcPort());
         try {
-            int version = ControllerServiceGrpc.newBlockingStub(channel)
+            DescribeVoterResponse answer = ControllerServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .describeVoter(DescribeVoterRequest.getDefaultInstance())
-                    .getMetadataVersion();
-            return version >= MetadataVersion.OLDEST_SERVED;
+                    .describeVoter(DescribeVoterRequest.getDefaultInstance());
+            return canVoteUpgraded(voter, answer);
         } catch (StatusRuntimeException down) {
             return false;
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** A broker whose metadata directory was replaced answers at the voter's address, but cannot vote. */
+    static boolean canVoteUpgraded(Voter voter, DescribeVoterResponse answer) {
+        return answer.getMetadataVersion() >= MetadataVersion.OLDEST_SERVED
+                && !answer.getSelf().isEmpty()
+                && Voter.parse(answer.getSelf()).isSameMember(voter);
     }
 }
