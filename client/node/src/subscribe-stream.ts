@@ -51,8 +51,10 @@ export class SubscribeStream {
     if (!response && this.call.hasEnded) throw new LograftError("UNAVAILABLE", `${this.link.address} ended the stream`);
     if (!response) return undefined;
     this.#hasStarted ||= response.started;
-    if (!this.#hasStarted) throw brokerTooOld(this.link.address);
-    return response;
+    if (this.#hasStarted) return response;
+    if (response.assigned.length > 0 || response.records.length > 0) throw brokerTooOld(this.link.address);
+    // The answer to a heartbeat may come before the start.
+    return this.poll();
   }
 
   /** Commits what was handled, and waits for the answers. */

@@ -107,6 +107,20 @@ test("a member sends its poll interval, and leaves the release timeout to it", a
   assert.deepEqual([maxPollIntervalMs, releaseTimeoutMs], [300_000, 0]);
 });
 
+test("the answer to a heartbeat may come before the start", async () => {
+  const answersFirst = (request, broker) => {
+    if (request.start) broker.answer(response({}));
+    backlog(1)(request, broker);
+  };
+  const offsets = [];
+  for await (const { offset } of member(scriptedConnection(answersFirst))) {
+    offsets.push(offset);
+    break;
+  }
+
+  assert.deepEqual(offsets, [0]);
+});
+
 test("a broker that does not report the start is too old", async () => {
   const batches = member(scriptedConnection(backlog(1, false))).batches();
 

@@ -37,6 +37,7 @@ class QueuedStream(Generic[Response]):
         self.has_ended = False
         """True once the broker has ended the stream without an error."""
         self.first_response: Response | None = None
+        """The first response that is not empty."""
         self._failure: LograftError | None = None
         self._is_closed = self._is_over = False
         self._requests: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
@@ -93,10 +94,11 @@ class QueuedStream(Generic[Response]):
     def _collect(self, responses: Iterator[Response], on_failure: Callable[[LograftError], None]) -> None:
         try:
             for each in responses:
+                # An empty response answers a heartbeat. Until another one comes, it tells an idle owner that the stream works.
                 if self.first_response is None:
-                    self.first_response = each
+                    self.first_response = each if each.ListFields() else None
                 elif not each.ListFields():
-                    continue  # The answer to a heartbeat.
+                    continue
                 self._responses.put(each)
         except LograftError as error:
             self._failure = error

@@ -127,6 +127,12 @@ class LivenessTest(SubscribingTest):
             pace.on_handled(count, seconds)
             self.assertEqual((pace.extend(), pace.interval), (interval > 300, interval))
 
+    def test_the_answer_to_a_heartbeat_may_come_before_the_start(self):
+        for _ in (orders := self.subscribe(serves(log.SubscribeResponse(), STARTED, ASSIGNED, records(0)))):
+            orders.stop()
+
+        self.assertEqual([each.positions[0].offset for each in self.sent("commit")], [1])
+
     def test_a_broker_that_does_not_report_the_start_is_too_old(self):
         with self.assertRaisesRegex(LograftError, "UNSUPPORTED_VERSION: this package needs brokers of Lograft 0.8.0"):
             list(self.subscribe(serves(ASSIGNED, records(0))))
