@@ -82,6 +82,10 @@ class PackagesTest {
 
     @Test
     void serveWholeApplications() throws Exception {
+        runWholeApplications();
+    }
+
+    private void runWholeApplications() throws Exception {
         install();
         single.start(root, FEW_PARTITIONS.toArray(String[]::new));
 
@@ -93,15 +97,9 @@ class PackagesTest {
 
     @Test
     @Tag("long")
-    void writeToABrokerWithoutBatches() throws Exception {
-        single.use(1, Release.of("0.3.0"));
-        install();
-        single.start(root);
-
-        start(single, pythonFolder, interpreter, "on_an_old_broker.py");
-        start(single, nodeFolder, "node", "on-an-old-broker.mjs");
-
-        awaitPrograms("passed");
+    void serveWholeApplicationsWithABrokerOfTheLastRelease() throws Exception {
+        single.use(1, Release.last());
+        runWholeApplications();
     }
 
     @Test
