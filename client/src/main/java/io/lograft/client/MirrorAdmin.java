@@ -4,6 +4,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.CheckMirrorRequest;
+import io.lograft.proto.v1.CheckMirrorResponse;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.CreateMirrorRequest;
 import io.lograft.proto.v1.CreateMirrorResponse;
@@ -61,6 +62,13 @@ public final class MirrorAdmin {
             List<String> notes,
             List<GroupToRewind> groupsAtRisk,
             List<SkippedRecords> skippedRecords) {}
+
+    /**
+     * The result of {@link #checkPromotion}.
+     *
+     * @param refusal why the promotion would be refused; empty if nothing is known to stop it
+     */
+    public record PromotionCheck(List<MirrorFinding> findings, Optional<String> refusal) {}
 
     /**
      * The deleted records that a group or queue has not finished.
@@ -244,7 +252,7 @@ public final class MirrorAdmin {
      * @param topics names; empty for all
      */
     public List<MirrorFinding> check(String name, Collection<String> topics) {
-        return check(CheckMirrorRequest.newBuilder().setName(name).addAllTopics(topics));
+        return findings(check(CheckMirrorRequest.newBuilder().setName(name).addAllTopics(topics)));
     }
 
     /**
@@ -252,18 +260,34 @@ public final class MirrorAdmin {
      * it returns the findings of the mirror's last own comparison. Call it before a failover.
      */
     public List<MirrorFinding> checkQuickly(String name, Collection<String> topics) {
-        return check(CheckMirrorRequest.newBuilder()
+        return findings(check(CheckMirrorRequest.newBuilder()
                 .setName(name)
                 .addAllTopics(topics)
-                .setQuick(true));
+                .setQuick(true)));
     }
 
-    private List<MirrorFinding> check(CheckMirrorRequest.Builder request) {
+    /**
+     * Like {@link #check}, and also tells whether {@link #promote} would refuse these topics now.
+     *
+     * @param accepted the kinds of findings that the promotion would accept
+     */
+    public PromotionCheck checkPromotion(String name, Collection<String> topics, Collection<String> accepted) {
+        CheckMirrorResponse response = check(CheckMirrorRequest.newBuilder()
+                .setName(name)
+                .addAllTopics(topics)
+                .setForPromotion(true)
+                .addAllAcceptedFindings(accepted));
+        return new PromotionCheck(
+                findings(response), Optional.of(response.getPromotionRefusal()).filter(reason -> !reason.isEmpty()));
+    }
+
+    private CheckMirrorResponse check(CheckMirrorRequest.Builder request) {
         checkNamed(request.getName());
-        return calls
-                .callSlow(MirrorServiceGrpc.getCheckMirrorMethod(), request.build(), SOURCE_TIME)
-                .getFindingsList()
-                .stream()
+        return calls.callSlow(MirrorServiceGrpc.getCheckMirrorMethod(), request.build(), SOURCE_TIME);
+    }
+
+    private static List<MirrorFinding> findings(CheckMirrorResponse response) {
+        return response.getFindingsList().stream()
                 .map(found -> new MirrorFinding(
                         found.getKind(),
                         found.getSerious(),
@@ -334,13 +358,7 @@ public final class MirrorAdmin {
 
     /** Returns the present state, and the groups that {@link #promote} would name for the offsets that are here now. */
     public Ending planPromotion(String name, Collection<String> topics) {
-        return planPromotion(name, topics, List.of());
-    }
-
-    /** Like {@link #planPromotion(String, Collection)}, and fails if one of these kinds of findings cannot be accepted. */
-    public Ending planPromotion(String name, Collection<String> topics, Collection<String> accepted) {
-        return plan(
-                EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).addAllAcceptedFindings(accepted));
+        return plan(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics));
     }
 
     /** Returns the present state, and the groups that {@link #failOver} would name now. */

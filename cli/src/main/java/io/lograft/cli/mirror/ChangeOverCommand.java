@@ -10,13 +10,10 @@ import io.lograft.cli.WaitNotice;
 import io.lograft.cli.mirror.MirrorCommand.MirrorSubcommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorAdmin;
-import io.lograft.client.MirrorDescription;
-import io.lograft.client.MirrorFinding;
 import io.lograft.model.Amount;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -94,12 +91,6 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
             },
             footer = {"", "Example:", "  lograft mirror promote old"})
     static final class Promote extends ChangeOverCommand {
-        /** A promotion of topics that are writable already checks nothing. */
-        private static final Set<String> WRITABLE_STATES = Set.of("promoted", "failed-over");
-
-        /** A promotion waits until these findings have passed. */
-        private static final Set<String> AWAITED_KINDS = Set.of("partitions-behind", "producers-writing");
-
         @Option(
                 names = "--accept",
                 paramLabel = "KIND",
@@ -107,11 +98,15 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
                 description = "Promote although the check finds a problem of this kind; may be repeated.")
         private List<String> accepted = List.of();
 
+        /** What a dry run has found. */
+        private Optional<String> refusal = Optional.empty();
+
         @Override
         CheckedChangeOver plan(MirrorAdmin mirrors) {
-            return new CheckedChangeOver(
-                    mirrors.planPromotion(name, topics, accepted),
-                    CheckedChangeOver.findingsOf(() -> mirrors.check(name, topics)));
+            MirrorAdmin.Ending ending = mirrors.planPromotion(name, topics);
+            MirrorAdmin.PromotionCheck check = mirrors.checkPromotion(name, topics, accepted);
+            refusal = check.refusal();
+            return new CheckedChangeOver(ending, check.findings());
         }
 
         @Override
@@ -121,28 +116,9 @@ abstract class ChangeOverCommand extends MirrorSubcommand {
 
         @Override
         void requireSuccess(CheckedChangeOver result) {
-            List<String> causes = isDryRun ? causesOfRefusal(result) : List.of();
-            if (!causes.isEmpty()) {
-                throw new CliFailure(
-                        "UNSAFE_CHANGE",
-                        "the promotion would be refused as long as there is: " + String.join(", ", causes));
+            if (refusal.isPresent()) {
+                throw new CliFailure("UNSAFE_CHANGE", "the promotion would be refused, because " + refusal.get());
             }
-        }
-
-        private List<String> causesOfRefusal(CheckedChangeOver plan) {
-            List<String> states = plan.ending().partitions().stream()
-                    .map(MirrorDescription.Partition::state)
-                    .toList();
-            if (!states.isEmpty() && WRITABLE_STATES.containsAll(states)) {
-                return List.of();
-            }
-            Stream<String> kinds = plan.findings().stream()
-                    .filter(MirrorFinding::isSerious)
-                    .map(MirrorFinding::kind)
-                    .filter(kind -> !AWAITED_KINDS.contains(kind) && !accepted.contains(kind))
-                    .distinct();
-            return Stream.concat(kinds, states.contains("failed") ? Stream.of("a failed partition") : Stream.empty())
-                    .toList();
         }
     }
 

@@ -8,6 +8,7 @@ import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -40,9 +41,10 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
      *
      * @param madeWritable the topics of this run. In those of an earlier one, a rewound group has read on since. A repeated
      *     command has none, and checks all.
-     * @param reader reads the offsets again, because a coordinator ignores the rewind of a group that has committed meanwhile
+     * @param reader reads the offsets again, because a coordinator ignores the rewind of a group that has committed meanwhile.
+     *     It returns empty if that fails
      */
-    Result run(MirrorLocalOffsets groups, Set<String> madeWritable, Supplier<MirrorLocalOffsets> reader) {
+    Result run(MirrorLocalOffsets groups, Set<String> madeWritable, Supplier<Optional<MirrorLocalOffsets>> reader) {
         ClusterImage image = actions.image();
         Set<String> topics = request.topicsIn(image, link -> link.state() == TopicLink.State.FAILED_OVER);
         long endMs = actions.nowMs() + RETRY_MS;
@@ -61,8 +63,12 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
         });
         Set<String> checked = madeWritable.isEmpty() ? topics : madeWritable;
         SortedSet<String> moved = groups.movedGroupsAtRisk(image, request.mirror(), checked);
-        if (done.values().stream().anyMatch(offsets -> !offsets.isEmpty())) {
-            MirrorLocalOffsets after = reader.get();
+        List<String> sent = done.keySet().stream()
+                .filter(group -> !done.get(group).isEmpty())
+                .toList();
+        Optional<MirrorLocalOffsets> reread = sent.isEmpty() ? Optional.of(groups) : reader.get();
+        if (reread.isPresent()) {
+            MirrorLocalOffsets after = reread.get();
             moved.addAll(after.movedGroupsAtRisk(image, request.mirror(), checked));
             // A commit in an open transaction does not show yet, but has kept the rewind from being stored.
             after.rewinds(image, request.mirror(), topics).forEach((group, offsets) -> {
@@ -70,6 +76,11 @@ public record FailoverGroupRewind(ChangeOverActions actions, ChangeOverRequest r
                     moved.add(group);
                 }
             });
+        } else {
+            done.values().removeIf(offsets -> !offsets.isEmpty());
+            MirrorLocalOffsets.noteOn(
+                            sent, "these groups may NOT be rewound, because their offsets could not be read again")
+                    .ifPresent(refusals::add);
         }
         return result(done, moved, "start", refusals);
     }

@@ -160,11 +160,9 @@ public final class MirrorChangeOver {
                             + " taken for dead; see \"lograft mirror describe\"");
         }
         if (hasBegun && !request.isFailover()) {
-            topics.forEach((name, id) -> image.mirrors()
-                    .link(id)
-                    .ifPresent(link -> link.findings().failures().forEach((partition, reason) -> {
-                        throw request.refusal(name + "-" + partition + " has failed: " + reason);
-                    })));
+            ChangeOverRequest.failureIn(image, topics.keySet()).ifPresent(reason -> {
+                throw request.refusal(reason);
+            });
         }
     }
 
@@ -176,23 +174,9 @@ public final class MirrorChangeOver {
     }
 
     private void checkAllMirrored(ChangeOverActions.SyncedTopics synced) {
-        List<String> deleted = synced.deleted().stream()
-                .filter(name -> topics.containsKey(name))
-                .toList();
-        if (!deleted.isEmpty()) {
-            throw request.refusal(
-                    "the source no longer has or shows these topics: " + Amount.some(deleted) + ". For each, "
-                            + SourceClusterMetadata.cureOfDeletion(
-                                    mirror.name(), deleted.size() == 1 ? deleted.getFirst() : "NAME"));
-        }
-        // An ended mirror would never copy a topic that could not be created here, or is newer than the request.
-        List<String> left = synced.copied().stream()
-                .filter(name -> !topics.containsKey(name))
-                .toList();
-        if (request.endsMirror() && !left.isEmpty()) {
-            throw request.refusal("these topics of the source are not mirrored yet: " + Amount.some(left)
-                    + ". See \"lograft mirror describe\" and try again, or name the other topics with --topic");
-        }
+        request.refusalOf(synced, topics.keySet()).ifPresent(reason -> {
+            throw request.refusal(reason);
+        });
         notes.addAll(synced.notes());
         synced.skipped().forEach((name, reason) -> {
             if (!topics.containsKey(name)) {
@@ -409,7 +393,7 @@ public final class MirrorChangeOver {
     }
 
     private Outcome rewindGroupsAndReport() {
-        MirrorLocalOffsets groups = readGroups();
+        MirrorLocalOffsets groups = readGroups().orElse(MirrorLocalOffsets.NONE);
         if (topics.isEmpty()) {
             notes.add("no topic was read-only any more");
         }
@@ -419,8 +403,8 @@ public final class MirrorChangeOver {
         return new Outcome(names(), List.copyOf(notes), groups, rewound.safeGroups());
     }
 
-    /** Reads the offsets here. It comes last, so that a missing coordinator cannot hold a failover up. */
-    private MirrorLocalOffsets readGroups() {
+    /** Reads the offsets here, or returns empty if that keeps failing. It comes last, so that a missing coordinator cannot hold a failover up. */
+    private Optional<MirrorLocalOffsets> readGroups() {
         long endMs = actions.nowMs() + READ_GROUPS_MS;
         while (true) {
             try {
@@ -429,12 +413,12 @@ public final class MirrorChangeOver {
                 if (!request.isFailover() && !topics.isEmpty()) {
                     notes.addAll(groups.notesAfterPromotion(topics.keySet(), copiedGroups));
                 }
-                return groups;
+                return Optional.of(groups);
             } catch (RequestFailedException failure) {
                 if (actions.nowMs() >= endMs) {
                     notes.add("it is NOT known whether groups skip deleted records: " + failure.getMessage()
                             + ". Repeat the command before they start");
-                    return MirrorLocalOffsets.NONE;
+                    return Optional.empty();
                 }
                 actions.sleep(ChangeOverRetries.POLL_MS);
             }

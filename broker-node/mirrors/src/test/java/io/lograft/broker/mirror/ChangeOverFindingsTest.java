@@ -2,6 +2,7 @@ package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.mirror.ChangeOverActions.SyncedTopics;
 import io.lograft.broker.mirror.ModelChangeOver.Action;
 import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.Mirror;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +45,16 @@ final class ChangeOverFindingsTest {
         assertThat(model.frozen).isEmpty();
         assertThat(model.states()).containsOnly(TopicLink.State.MIRRORING);
         assertThat(model.dueSchemaJumpCount).isZero();
+    }
+
+    @Test
+    void aRefusalAdvisesOnlyKindsThatCanBeAccepted() {
+        model.findings = Optional.of(
+                List.of(DENIALS, FindingKind.TOPIC_DELETED.finding(List.of("a"), "a is gone", "fail a over")));
+
+        assertThat(model.promote().failure())
+                .hasMessageContainingAll("topic-deleted cannot be accepted: fail a over", "--accept denials-missing")
+                .hasMessageNotContaining(",topic-deleted");
     }
 
     @Test
@@ -102,6 +114,42 @@ final class ChangeOverFindingsTest {
         run.notes();
 
         assertThat(model.states()).containsOnly(TopicLink.State.PROMOTED);
+    }
+
+    @Test
+    void aDryRunPassesATopicThatIsOnlyNewButNotOneThatCannotBeCreated() {
+        List<String> copied = List.of("a", "b", "c");
+        MirrorFinding missing = FindingKind.TOPIC_NOT_COPIED.finding(List.of("c"), "c is not here", "fix it");
+        var onlyNew = new SyncedTopics(copied, new TreeMap<>(), List.of(), List.of());
+        var refused = new SyncedTopics(copied, new TreeMap<>(Map.of("c", "too few brokers")), List.of(), List.of());
+
+        assertThat(dryRun(Set.of()).refusal(Optional.of(onlyNew), List.of(missing)))
+                .isEmpty();
+        assertThat(dryRun(Set.of())
+                        .refusal(Optional.of(onlyNew), List.of(missing, DENIALS))
+                        .orElseThrow())
+                .endsWith("--accept denials-missing");
+        assertThat(dryRun(Set.of(missing.kind()))
+                        .refusal(Optional.of(refused), List.of(missing))
+                        .orElseThrow())
+                .contains("not mirrored yet: c");
+    }
+
+    @Test
+    void aDryRunNeedsTheSourceWhateverItAcceptsUnlessTheTopicsAreWritable() {
+        assertThat(dryRun(Set.of(UNREAD.kind())).refusal(Optional.empty(), List.of(UNREAD)))
+                .isPresent();
+
+        model.promote().notes();
+
+        assertThat(dryRun(Set.of()).refusal(Optional.empty(), List.of(UNREAD))).isEmpty();
+    }
+
+    private PromotionForecast dryRun(Set<String> accepted) {
+        return new PromotionForecast(
+                model.image(),
+                model.image().mirrors().named(ModelChangeOver.MIRROR).orElseThrow(),
+                new ChangeOverRequest(ModelChangeOver.MIRROR, List.of(), false, accepted, 0));
     }
 
     private static boolean pausesIds(Optional<List<MirrorFinding>> findings) {

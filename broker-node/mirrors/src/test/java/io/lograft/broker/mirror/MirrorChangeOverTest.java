@@ -206,6 +206,20 @@ final class MirrorChangeOverTest {
     }
 
     @Test
+    void aRewindThatCannotBeReadBackIsNotReportedAsDone() {
+        model.change(new MirrorChange.NameGroupsAtRisk(MIRROR, new TreeMap<>(Map.of("shipping", List.of("a")))));
+        model.groups =
+                Optional.of(new MirrorLocalOffsets(List.of(), new TreeMap<>(Map.of(new TopicPartition("a", 0), 2L))));
+
+        Run failover = model.failOver().until(Action.REWIND);
+        model.groups = Optional.empty();
+
+        assertThat(failover.notes())
+                .noneMatch(note -> note.startsWith("these groups start again"))
+                .anyMatch(note -> note.startsWith("these groups may NOT be rewound") && note.endsWith(": shipping"));
+    }
+
+    @Test
     void theNextStepOfAFailoverDoesNotNameAGroupThatHasReadOnSinceItsRewind() {
         TopicPartition input = new TopicPartition("a", 0);
         model.change(new MirrorChange.NameGroupsAtRisk(

@@ -106,21 +106,22 @@ final class MirrorChangeOverService {
                 wireRequest.getName(),
                 wireRequest.getTopicsList(),
                 wireRequest.getFailover(),
-                acceptedIn(wireRequest),
+                acceptedOf(wireRequest.getAcceptedFindingsList()),
                 context.clock().nowMs() + timeoutMs);
     }
 
-    private static Set<String> acceptedIn(EndMirrorRequest wireRequest) {
+    /** Throws {@link RequestFailedException} if one of these kinds of findings cannot be accepted. */
+    static Set<String> acceptedOf(List<String> kinds) {
         List<String> acceptable = Stream.of(FindingKind.values())
                 .filter(FindingKind::canBeAccepted)
                 .map(FindingKind::word)
                 .toList();
-        if (!acceptable.containsAll(wireRequest.getAcceptedFindingsList())) {
+        if (!acceptable.containsAll(kinds)) {
             throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
                     "only these kinds of findings can be accepted: " + String.join(", ", acceptable));
         }
-        return Set.copyOf(wireRequest.getAcceptedFindingsList());
+        return Set.copyOf(kinds);
     }
 
     /** Starts the undo of abandoned attempts. Call it for each new image. */

@@ -4,9 +4,11 @@ import static io.lograft.broker.concurrent.Task.await;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Task;
+import io.lograft.broker.mirror.ChangeOverActions;
 import io.lograft.broker.mirror.ChangeOverRequest;
 import io.lograft.broker.mirror.FindingKind;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.PromotionForecast;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.check.AccessFindings;
 import io.lograft.broker.mirror.check.CheckedTopics;
@@ -23,6 +25,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -30,23 +34,44 @@ import java.util.function.Function;
  * Serves one request to check a mirror. If the source does not answer, it returns what the mirror found when it last
  * compared the clusters by itself. It blocks the request's thread, which serves as the loop of its task.
  */
-record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
+final class MirrorCheck {
     /** A failover must not wait long for a source that is gone. */
     private static final long QUICK_MS = 3_000;
 
     private static final long THOROUGH_MS = 90_000;
 
+    private final MirrorContext context;
+    private final CheckMirrorRequest request;
+
+    /** Empty until the source's topics have been read. */
+    private Optional<ChangeOverActions.SyncedTopics> sourceTopics = Optional.empty();
+
+    MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
+        this.context = context;
+        this.request = request;
+    }
+
     CheckMirrorResponse run() {
         Mirror mirror = context.metadata().mirror(request.getName());
+        Set<String> accepted = MirrorChangeOverService.acceptedOf(request.getAcceptedFindingsList());
         long limitMs = request.getQuick() ? QUICK_MS : THOROUGH_MS;
         Function<MirrorComparison, List<MirrorFinding>> producers =
                 request.getQuick() ? comparison -> List.of() : MirrorComparison::ofProducers;
-        return CheckMirrorResponse.newBuilder()
-                .addAllFindings(messages(MirrorTaskLoop.runHere(
-                        context,
-                        mirror,
-                        loop -> check(mirror, loop, limitMs, producers, UpkeepStatus::getRefusedGroupsMap))))
-                .build();
+        List<MirrorFinding> findings = MirrorTaskLoop.runHere(
+                context, mirror, loop -> check(mirror, loop, limitMs, producers, UpkeepStatus::getRefusedGroupsMap));
+        CheckMirrorResponse.Builder response = CheckMirrorResponse.newBuilder().addAllFindings(messages(findings));
+        if (request.getForPromotion()) {
+            ChangeOverRequest promotion = new ChangeOverRequest(
+                    mirror.name(),
+                    request.getTopicsList(),
+                    false,
+                    accepted,
+                    context.clock().nowMs());
+            new PromotionForecast(context.image(), mirror, promotion)
+                    .refusal(sourceTopics, findings)
+                    .ifPresent(response::setPromotionRefusal);
+        }
+        return response.build();
     }
 
     /** Checks in the task of a promotion, which has watched the source's producers and copied the offsets itself. */
@@ -96,6 +121,7 @@ record MirrorCheck(MirrorContext context, CheckMirrorRequest request) {
             Function<MirrorComparison, List<MirrorFinding>> producers) {
         SourceClusterClient source = loop.source();
         MirrorTopicSync atSource = MirrorTopicSync.read(context, mirror, source, await(source.view()));
+        sourceTopics = Optional.of(atSource.outcome(refusedTopics));
         CheckedTopics topics = topics(mirror);
         for (String name : topics.requested()) {
             if (!topics.links().containsKey(name) && !atSource.plans().containsKey(name)) {
