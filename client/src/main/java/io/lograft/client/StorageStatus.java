@@ -167,17 +167,7 @@ public record StorageStatus(
             long localBytes,
             Duration behind,
             Optional<Incident> lastFailure,
-            long waitingGapOffsets) {
-        public Leader(
-                long start,
-                long localStart,
-                long logEnd,
-                long localBytes,
-                Duration behind,
-                Optional<Incident> lastFailure) {
-            this(start, localStart, logEnd, localBytes, behind, lastFailure, 0);
-        }
-    }
+            long waitingGapOffsets) {}
 
     /**
      * A deleted topic whose objects are still in the store.

@@ -42,18 +42,6 @@ public record GroupDescription(
         partitions = List.copyOf(partitions);
     }
 
-    public GroupDescription(
-            String groupId,
-            String state,
-            String kind,
-            String assignor,
-            int epoch,
-            Coordinator coordinator,
-            List<Member> members,
-            List<Partition> partitions) {
-        this(groupId, state, kind, assignor, epoch, coordinator, members, partitions, false);
-    }
-
     /**
      * The broker that coordinates a group.
      *

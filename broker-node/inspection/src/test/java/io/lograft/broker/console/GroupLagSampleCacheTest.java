@@ -50,6 +50,6 @@ class GroupLagSampleCacheTest {
                 Optional.of("m"),
                 Optional.empty(),
                 OptionalLong.of(77 + lag));
-        return new GroupDescription("g", "Stable", "consumer", "", 1, null, List.of(), List.of(partition));
+        return new GroupDescription("g", "Stable", "consumer", "", 1, null, List.of(), List.of(partition), false);
     }
 }

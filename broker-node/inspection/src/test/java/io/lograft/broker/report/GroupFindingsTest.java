@@ -34,7 +34,8 @@ class GroupFindingsTest {
                                 List.of(ORDERS),
                                 false))
                         : List.of(),
-                List.of(partitions));
+                List.of(partitions),
+                false);
     }
 
     /** Up to offset 100. */
@@ -132,7 +133,8 @@ class GroupFindingsTest {
                 3,
                 new GroupDescription.Coordinator(1, "host-1:7400"),
                 List.of(member),
-                List.of(read(40, true)));
+                List.of(read(40, true)),
+                false);
         assertThat(explained(stuck, stuck, 0))
                 .singleElement()
                 .asString()

@@ -83,7 +83,7 @@ final class RemoteStorageFindingsTest {
                 0,
                 2,
                 new StorageStatus.Uploaded(0, 80, 8_000, false, Optional.empty()),
-                Optional.of(new StorageStatus.Leader(0, 60, 100, 4_000, Duration.ofMinutes(6), Optional.empty())));
+                Optional.of(new StorageStatus.Leader(0, 60, 100, 4_000, Duration.ofMinutes(6), Optional.empty(), 0)));
 
         assertThat(RemoteStorageFindings.ofPartitions(new StorageStatus(
                         true,
