@@ -17,7 +17,7 @@ package io.lograft.record;
 public record SentSequences(
         long first, long previous, boolean isOldestPending, long idOfName, boolean hasEpochPerTransaction) {
     /** For producers without a name, and clients that send no sequences. */
-    public static final SentSequences NONE = SentSequences.ofNamedProducer(0, 0);
+    public static final SentSequences NONE = new SentSequences(0, 0, false, 0, false);
 
     public static final SentSequences OLDEST_PENDING = new SentSequences(0, 0, true, 0, false);
 

@@ -30,6 +30,10 @@ final class RowChangeReader {
     /** What a value says. The row is null unless the kind is an upsert. */
     private record Meaning(
             RowChange.Kind kind, long timeUs, DecodingOutcome.Decoded row, Optional<DebeziumEnvelope> envelope) {
+        static Meaning ofTombstone(long timeUs) {
+            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, Optional.empty());
+        }
+
         String sourceTable() {
             return envelope.map(DebeziumEnvelope::table).orElse("");
         }
@@ -174,7 +178,7 @@ final class RowChangeReader {
     private Meaning meaningOf(Entry record) throws IOException {
         long timeUs = timestampOf(record);
         if (record.value() == null) {
-            return new Meaning(RowChange.Kind.TOMBSTONE, timeUs, null, Optional.empty());
+            return Meaning.ofTombstone(timeUs);
         }
         DecodingOutcome.Decoded value = decoded("value", decoder.decodeValue(record.value(), record.headers()));
         Optional<DebeziumEnvelope> envelope = DebeziumEnvelope.of(value.row());
@@ -182,8 +186,8 @@ final class RowChangeReader {
             return new Meaning(RowChange.Kind.UPSERT, timeUs, value, envelope);
         }
         RowChange.Kind kind = envelope.get().kind();
-        DecodedTableRow after = new DecodedTableRow(
-                rowShapeOf(envelope.get()), envelope.get().after().value(), null, "");
+        DecodedTableRow after = DecodedTableRow.of(
+                rowShapeOf(envelope.get()), envelope.get().after().value());
         return new Meaning(
                 kind,
                 envelope.get().timeUs().orElse(timeUs),

@@ -154,6 +154,32 @@ public sealed interface MetadataCommand {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }
 
+        /** Creates a topic for the records of applications. */
+        public static CreateTopic ofUserTopic(
+                TopicId id,
+                String name,
+                int partitionCount,
+                int replicationFactor,
+                SortedMap<String, String> configs,
+                TopicDefaults defaults,
+                long placementSeed) {
+            return new CreateTopic(
+                    id, name, partitionCount, replicationFactor, configs, defaults, placementSeed, false, false, false);
+        }
+
+        /** Creates a topic for the cluster's own use. */
+        public static CreateTopic ofInternalTopic(
+                TopicId id,
+                String name,
+                int partitionCount,
+                int replicationFactor,
+                SortedMap<String, String> configs,
+                TopicDefaults defaults,
+                long placementSeed) {
+            return new CreateTopic(
+                    id, name, partitionCount, replicationFactor, configs, defaults, placementSeed, true, false, false);
+        }
+
         public CreateTopic automatic() {
             return new CreateTopic(
                     id,

@@ -225,9 +225,7 @@ public final class RestoreMetadataCommandHandler {
         SortedMap<String, String> own = new TreeMap<>(topic.configs());
         own.putAll(DurabilityDefaults.toKeep(topic, DurabilityDefaults.of(image)));
         MetadataCommandResult created = TopicMetadataCommandHandler.create(
-                image,
-                new MetadataCommand.CreateTopic(
-                        topic.id(), name, 0, 0, own, asBefore, placementSeed, false, false, false));
+                image, MetadataCommand.CreateTopic.ofUserTopic(topic.id(), name, 0, 0, own, asBefore, placementSeed));
         List<MetadataRecord> records = new ArrayList<>();
         for (MetadataRecord record : created.records()) {
             records.add(

@@ -66,7 +66,7 @@ final class AvroTableRowReader implements PayloadTableRowReader {
                 .put(envelope.payload().slice())
                 .array();
         decoder = DecoderFactory.get().binaryDecoder(payload, decoder);
-        return new DecodedTableRow(root.shape(), root.reading().from(decoder), null, "");
+        return DecodedTableRow.of(root.shape(), root.reading().from(decoder));
     }
 
     private AvroFieldDecoder compile(Schema type) {

@@ -12,6 +12,11 @@ import io.lograft.table.column.TableValueType;
  */
 public record DecodedTableRow(TableValueType shape, Object value, String messageType, String title) {
 
+    /** Returns a row that has neither a Protobuf message type nor a title. */
+    public static DecodedTableRow of(TableValueType shape, Object value) {
+        return new DecodedTableRow(shape, value, null, "");
+    }
+
     /** Returns the full name of a Protobuf message or an Avro record, and otherwise an empty text. */
     public String typeName() {
         if (messageType != null) {

@@ -110,7 +110,7 @@ final class SchemalessJsonReader {
         if (!isText(bytes)) {
             throw new PayloadDecodeException("it is not UTF-8 text");
         }
-        return new DecodedTableRow(TableValueType.STRING, new String(bytes, StandardCharsets.UTF_8), null, "");
+        return DecodedTableRow.of(TableValueType.STRING, new String(bytes, StandardCharsets.UTF_8));
     }
 
     private static boolean isText(byte[] bytes) {

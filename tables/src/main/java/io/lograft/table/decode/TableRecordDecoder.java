@@ -173,8 +173,7 @@ public final class TableRecordDecoder {
     }
 
     private static DecodingOutcome bytes(byte[] value) {
-        return new DecodingOutcome.Decoded(
-                null, new DecodedTableRow(TableValueType.BINARY, ByteBuffer.wrap(value), null, ""));
+        return new DecodingOutcome.Decoded(null, DecodedTableRow.of(TableValueType.BINARY, ByteBuffer.wrap(value)));
     }
 
     /** Decodes a key whose schema id {@link #decodeKey} has not trusted. Returns empty with {@code --key bytes}. */

@@ -131,7 +131,7 @@ public final class CoordinatorTopic {
         int live = TopicPlacement.candidates(now).size();
         // A topic with the default number of replicas grows to that number.
         boolean grows = live < wanted && live >= Math.max(2, usual.minInsyncReplicas());
-        MetadataCommand.CreateTopic command = new MetadataCommand.CreateTopic(
+        MetadataCommand.CreateTopic command = MetadataCommand.CreateTopic.ofInternalTopic(
                 new TopicId(random.nextLong(), random.nextLong()),
                 topic.topicName(),
                 settings.partitionCount(),
@@ -145,10 +145,7 @@ public final class CoordinatorTopic {
                         ? new TopicDefaults(
                                 usual.partitionCount(), wanted, usual.minInsyncReplicas(), usual.flushMode())
                         : usual,
-                random.nextLong(),
-                true,
-                false,
-                false);
+                random.nextLong());
         // Two brokers may race to create the topic, so "already exists" is a success.
         return controller
                 .submit(command)

@@ -44,17 +44,8 @@ final class ProbeTopicPlanner {
         Map<String, String> settings =
                 Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.DELETE);
         return new MetadataCommand.PlaceTopic(
-                new MetadataCommand.CreateTopic(
-                        id,
-                        ProbeTopicNames.of(holder, id),
-                        0,
-                        0,
-                        new TreeMap<>(settings),
-                        defaults,
-                        0,
-                        true,
-                        false,
-                        false),
+                MetadataCommand.CreateTopic.ofInternalTopic(
+                        id, ProbeTopicNames.of(holder, id), 0, 0, new TreeMap<>(settings), defaults, 0),
                 replicas);
     }
 

@@ -204,7 +204,7 @@ final class SubjectChangePlanner {
         }
         SchemaRegistryWriteResult<SchemaVersion> result = decide(
                 version.position(),
-                () -> new SchemaRegistrationRequest(name, definition, 0, 0).decide(registry, parser));
+                () -> SchemaRegistrationRequest.of(name, definition).decide(registry, parser));
         int number = result.response().version();
         if (!result.records().isEmpty()) {
             add(ApplyStep.of(

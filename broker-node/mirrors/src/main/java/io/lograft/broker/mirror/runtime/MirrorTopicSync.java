@@ -235,17 +235,14 @@ final class MirrorTopicSync {
             values.putAll(settings.values());
             commands.add(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
                     TopicLink.of(id, mirror.name(), origin),
-                    new MetadataCommand.CreateTopic(
+                    MetadataCommand.CreateTopic.ofUserTopic(
                             id,
                             name,
                             partitionCount(name),
                             0,
                             values,
                             context.settings().topics().resolve(context.image()),
-                            context.random().getAsLong(),
-                            false,
-                            false,
-                            false))));
+                            context.random().getAsLong()))));
         } else if (plan instanceof MirrorTopicPlan.Follow follow) {
             follow.change()
                     .map(change -> new MetadataCommand.AlterMirror(new MirrorChange.Configure(change)))

@@ -75,7 +75,7 @@ final class PostBackupTopicRecovery {
         }
         SortedMap<String, String> settings = new TreeMap<>(saved.settings());
         settings.keySet().removeAll(tooNew.keySet());
-        return new MetadataCommand.CreateTopic(id, name, 0, 0, settings, shape, id.low(), false, false, false);
+        return MetadataCommand.CreateTopic.ofUserTopic(id, name, 0, 0, settings, shape, id.low());
     }
 
     private static boolean isAllowed(Map.Entry<String, String> setting, int metadataVersion) {

@@ -61,8 +61,8 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
 
     @Override
     public void registerSchema(RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> client) {
-        SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
-                SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()), 0, 0);
+        SchemaRegistrationRequest registration = SchemaRegistrationRequest.of(
+                SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()));
         serve(
                 client,
                 caller -> RegisterSchemaResponse.newBuilder()

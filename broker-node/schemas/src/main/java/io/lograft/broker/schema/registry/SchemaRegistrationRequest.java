@@ -29,6 +29,11 @@ public record SchemaRegistrationRequest(SubjectName subject, SchemaDefinition re
     /** The deletion of a subject must fit into one batch. */
     static final int VERSIONS_MAX = 10_000;
 
+    /** Returns a request that leaves the id and the version to the registry. */
+    public static SchemaRegistrationRequest of(SubjectName subject, SchemaDefinition requested) {
+        return new SchemaRegistrationRequest(subject, requested, 0, 0);
+    }
+
     /** Decides the registration. The response is the version that has the schema. */
     public SchemaRegistryWriteResult<SchemaVersion> decide(SchemaRegistryImage image, CachingSchemaParser parsed) {
         subject.checkSubject();

@@ -211,11 +211,7 @@ public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExe
         return freshOrCached(
                 () -> {
                     SchemaRegistryImage image = store.current();
-                    return lookUp(
-                                    caller,
-                                    image,
-                                    new SchemaRegistrationRequest(requested, definition, 0, 0),
-                                    versionFilter)
+                    return lookUp(caller, image, SchemaRegistrationRequest.of(requested, definition), versionFilter)
                             .orElseThrow(() -> {
                                 SubjectName subject = SubjectSettings.resolveAlias(image, requested);
                                 var unused = SchemaSearch.versions(image, subject, versionFilter);
@@ -224,10 +220,7 @@ public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExe
                             });
                 },
                 () -> lookUp(
-                        caller,
-                        store.image(),
-                        new SchemaRegistrationRequest(requested, definition, 0, 0),
-                        versionFilter));
+                        caller, store.image(), SchemaRegistrationRequest.of(requested, definition), versionFilter));
     }
 
     private Optional<SchemaVersion> lookUp(
