@@ -163,7 +163,7 @@ class InstalledCopyTest {
 
     /** The script runs with the package's paths, and with scripts in the place of the system's commands. */
     @Test
-    void anUpgradeOnAnOlderJavaLeavesTheRunningBrokerAlone() throws Exception {
+    void anUpgradeThatCouldNotStartLeavesTheRunningBrokerAlone() throws Exception {
         Path tools = directory.resolve("tools");
         for (String name : List.of("getent", "install", "systemctl", "deb-systemd-invoke")) {
             ScriptedJava.program(tools.resolve(name), "echo " + name + " \"$@\"");
@@ -184,6 +184,12 @@ class InstalledCopyTest {
         assertThat(refused.out()).doesNotContain("restart");
 
         Files.writeString(variables, "LOGRAFT_JAVA_HOME=" + System.getProperty("java.home"));
+        ScriptedJava.program(tools.resolve("systemd-run"), "echo \"$@\"; exit 1");
+        Shell.Result tooOld = dpkg.run(LONG, upgrade);
+        assertThat(tooOld.status()).isOne();
+        assertThat(tooOld.out()).contains("broker check-upgrade").doesNotContain("restart");
+
+        ScriptedJava.program(tools.resolve("systemd-run"), "true");
         assertThat(dpkg.run(LONG, upgrade).orFail()).contains("try-restart lograft.service");
     }
 
