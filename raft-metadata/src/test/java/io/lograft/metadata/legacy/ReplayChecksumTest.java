@@ -37,8 +37,8 @@ final class ReplayChecksumTest {
     @Tag("slow")
     void randomLogsLeadToTheSameRecords(int version, long expected) {
         CRC32 checksum = new CRC32();
-        for (int seed = 0; seed < RUNS; seed++) {
-            new RandomLog(seed, version, (image, command) -> {
+        for (int run = 0; run < RUNS; run++) {
+            new RandomLog(run, version, (image, command) -> {
                         List<MetadataRecord> records = LogEntryDecider.decide(image, image.index() + 1, command)
                                 .records();
                         records.forEach(record -> checksum.update(MetadataRecordCodec.toBytes(record)));
