@@ -156,7 +156,7 @@ class LauncherTest {
         assertThat(runInShell(LAUNCHER + " partition reassign execute --file - <&-")
                         .err())
                 .as("closed standard input is an empty one")
-                .contains("line 1 column 1");
+                .contains("the document is missing");
         Shell.Result closed = runInShell(LAUNCHER + " --version >&-");
         assertThat(closed.status()).isEqualTo(1);
         assertThat(closed.err()).startsWith("error: OUTPUT: cannot write the output: ");
