@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * brokers serve producers and consumers; and those of a broker that runs. {@code -Dit.damages} makes it longer: every file is damaged in so many ways.
  */
 @Tag("storage")
+@Tag("long")
 class DamagedFilesTest {
     private static final Duration HEALING_MAX = Duration.ofMinutes(3);
     private static final int ROUNDS = Integer.getInteger("it.damages", 2);
@@ -63,7 +64,6 @@ class DamagedFilesTest {
     private final List<String> settings = new ArrayList<>(List.of(SMALL_SEGMENTS));
 
     @Test
-    @Tag("long")
     void damagedSideFilesNeverStopABroker() throws Exception {
         underLoad(() -> {
             for (int round = 0; round < ROUNDS; round++) {
@@ -100,7 +100,6 @@ class DamagedFilesTest {
     }
 
     @Test
-    @Tag("long")
     void beforeTheScrubDamageThatIsReadIsReportedAndRepaired() throws Exception {
         // The scrub begins ten minutes after a broker's start.
         underLoad(() -> {
@@ -199,7 +198,6 @@ class DamagedFilesTest {
     }
 
     @Test
-    @Tag("long")
     void aBrokerThatDoesNotKnowWhoItIsSaysSoInOneLine() throws Exception {
         brokers.start(directory, SMALL_SEGMENTS);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * root: bin/test decides by the tag.
  */
 @Tag("faults")
+@Tag("long")
 @Tag("root")
 class NetworkFaultsTest {
     private static final List<FaultKind> FAULTS = List.of(

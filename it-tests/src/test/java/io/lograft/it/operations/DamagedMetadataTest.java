@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A fault in one voter's directory needs no operator, and metadata that has gone back deletes no record. */
 @Tag("operations")
+@Tag("long")
 @OrderedStories
 class DamagedMetadataTest {
     private final ClusterProcesses brokers = new ClusterProcesses(3);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator gets a place or an identity wrong, starts the brokers, and takes the slip back. No record is lost. */
 @Tag("operations")
+@Tag("long")
 class OperatorSlipsTest {
     private static final String TOPIC = "orders";
     private static final String OTHER_TOPIC = "payments";
@@ -58,7 +59,6 @@ class OperatorSlipsTest {
     }
 
     @Test
-    @Tag("long")
     void oneBrokerSurvivesEachSlipWithItsDirectoriesAndFolders() throws IOException {
         begin(one);
         Path outside = Files.createDirectory(root.resolve("outside"));
@@ -114,7 +114,6 @@ class OperatorSlipsTest {
     }
 
     @Test
-    @Tag("long")
     void aNewerTopicSurvivesAStartWithAnOldCopyOfTheMetadata() throws IOException {
         begin(one);
         brokers.stop(brokers.ids());
@@ -162,7 +161,6 @@ class OperatorSlipsTest {
     }
 
     @Test
-    @Tag("long")
     void threeBrokersSurviveEachSlipWithTheirIdentities() throws IOException {
         begin(three);
         List<Integer> second = List.of(2);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Running brokers follow the settings in the metadata, and their topics follow the files once they agree. */
 @Tag("operations")
+@Tag("long")
 class RunTimeSettingsTest {
     private static final String CREATION_RATE = "max.connection.creation.rate";
     private static final String SETTINGS = "topic describe orders --all-settings";

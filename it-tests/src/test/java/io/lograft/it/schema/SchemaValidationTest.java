@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Where the registry meets the records of topics, on three brokers. Each case has subjects of its own. */
 @Tag("kafka")
+@Tag("long")
 class SchemaValidationTest {
     private static final byte[] PLAIN = "no schema".getBytes(StandardCharsets.UTF_8);
 
@@ -181,7 +182,6 @@ class SchemaValidationTest {
     }
 
     @Test
-    @Tag("long")
     void retainedRecordsKeepTheirSchemaAndJudgeANewOne(@TempDir Path directory) throws Exception {
         SchemaAdmin schemas = sdk.admin().schemas();
         String order = "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"n\",\"type\":\"int\"}%s]}";

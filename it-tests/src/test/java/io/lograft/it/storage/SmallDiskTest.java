@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Disks that fill up and get room again, and disks that break, on small real file systems. */
 @Tag("storage")
+@Tag("long")
 class SmallDiskTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int VICTIM = 2;
@@ -62,7 +63,6 @@ class SmallDiskTest {
     }
 
     @Test
-    @Tag("long")
     void theOthersLeadWhileABrokersDiskIsFull() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, VICTIM));
         three.ids().forEach(id -> three.configure(id, "leader.rebalance.delay.ms=0"));
@@ -115,7 +115,6 @@ class SmallDiskTest {
     }
 
     @Test
-    @Tag("long")
     void compactionFreesADiskThatFilledUpBehindAnOpenTransaction() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, 1));
         one.start(directory, "log.cleaner.backoff.ms=200", "transaction.state.log.num.partitions=1");
@@ -168,7 +167,6 @@ class SmallDiskTest {
     }
 
     @Test
-    @Tag("long")
     void aReplicaMovesToTheOtherDirectoryWhileItIsWrittenTo() throws Exception {
         three.withSpareDirectories().start(directory);
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {

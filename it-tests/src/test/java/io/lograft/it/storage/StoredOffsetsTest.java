@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster comes back with 100 of its 150 records, and gets 80 more. Its clients remember offsets from before. */
 @Tag("storage")
+@Tag("long")
 class StoredOffsetsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final String END_OF_EARLIEST_RESET = "broker config --remove auto.offset.reset.earliest.until";
