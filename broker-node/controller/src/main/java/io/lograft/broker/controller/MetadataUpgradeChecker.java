@@ -45,7 +45,8 @@ final class MetadataUpgradeChecker {
         image.brokers().values().stream().filter(BrokerImage::isLive).forEach(broker -> needed.add(broker.id()));
         for (BrokerId broker : needed) {
             if (!known.containsKey(broker)) {
-                return Optional.of("broker " + broker + " is down, so its version is unknown; start it");
+                return Optional.of(
+                        "broker " + broker + " is not connected, so its version is unknown; start it if it is down");
             }
             if (known.get(broker) < version) {
                 return Optional.of("broker " + broker + " runs a build that does not know metadata version " + version);

@@ -76,7 +76,7 @@ final class MetadataUpgradeCheckerTest {
     @Test
     void aVoterThatIsAwayMayRunAnyBuild() {
         assertThat(MetadataUpgradeChecker.blockedReason(NEW, formed, ids(1, 2, 4), known(NEW, NEW, NEW)))
-                .contains("broker 4 is down, so its version is unknown; start it");
+                .contains("broker 4 is not connected, so its version is unknown; start it if it is down");
         assertThat(MetadataUpgradeChecker.blockedReason(NEW, formed, List.of(), known(NEW, NEW, NEW)))
                 .isPresent();
     }

@@ -170,13 +170,13 @@ public final class ClusterHealthDescriber {
     private void addUnfinishedUpgrade() {
         int version = cluster.metadataVersion();
         if (version >= MetadataVersion.OLDEST_SERVED && version < MetadataVersion.LATEST) {
-            add(
-                    Finding.ofCluster(
-                                    Problem.UPGRADE_UNFINISHED,
-                                    "the metadata version is " + version + ", so the protections of version "
-                                            + MetadataVersion.LATEST + " are off")
-                            .withAdvice(
-                                    "upgrade all brokers; \"lograft metadata upgrade\" then raises it, or names what it waits for"));
+            add(Finding.ofCluster(
+                            Problem.UPGRADE_UNFINISHED,
+                            "the metadata version is " + version + ", so the protections of version "
+                                    + MetadataVersion.LATEST + " are off")
+                    .withAdvice(
+                            "it rises once all brokers are upgraded, unless one has metadata.upgrade.auto=false. When you no longer need to"
+                                    + " roll back, run \"lograft metadata upgrade\""));
         }
     }
 
