@@ -1,6 +1,7 @@
 package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -10,7 +11,6 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,7 +53,7 @@ final class CoordinatorLogWriter {
     private long refusedSinceMs = NEVER;
 
     /** The leader epoch in which the owner decides; its records must not get into the log in another one. */
-    private int leaderEpoch = -1;
+    private ProduceOptions options = ProduceOptions.of(RequiredAcks.ALL, COMMIT_TIMEOUT_MS, -1);
 
     /** Counts abandonments, so that the outcome of an append from before one is ignored. */
     private long generation;
@@ -74,7 +74,7 @@ final class CoordinatorLogWriter {
 
     /** Sets the leader epoch for all further appends. */
     void begin(int epoch) {
-        leaderEpoch = epoch;
+        options = ProduceOptions.of(RequiredAcks.ALL, COMMIT_TIMEOUT_MS, epoch);
     }
 
     /** Puts records into the next batches; {@link #send} has them sent. */
@@ -164,13 +164,9 @@ final class CoordinatorLogWriter {
         ProduceBatchRequest work = new ProduceBatchRequest(
                 bytes,
                 BatchHeader.read(bytes, 0),
-                RequiredAcks.ALL,
-                System.nanoTime(),
-                COMMIT_TIMEOUT_MS,
-                leaderEpoch,
-                SentSequences.NONE,
+                options,
                 ReplicaEvent.Produced.AT_LOG_END,
-                null,
+                System.nanoTime(),
                 (outcome, timeMs) -> loop.execute(() -> ended(batchGeneration, batch, outcome)),
                 () -> {});
         if (!partition.produce(work)) {

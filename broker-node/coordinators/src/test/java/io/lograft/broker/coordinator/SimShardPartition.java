@@ -150,9 +150,9 @@ public final class SimShardPartition<R> implements CoordinatorLogAccess {
 
     @Override
     public boolean produce(ProduceBatchRequest work) {
-        if (!hasLeader || work.clientLeaderEpoch() != leaderEpoch) {
-            throw new SimulationFailure(
-                    "broken: the shard writes in epoch " + work.clientLeaderEpoch() + ", and was told of " + view());
+        if (!hasLeader || work.options().clientLeaderEpoch() != leaderEpoch) {
+            throw new SimulationFailure("broken: the shard writes in epoch "
+                    + work.options().clientLeaderEpoch() + ", and was told of " + view());
         }
         ProduceOutcome outcome = new ProduceOutcome.Acknowledged(logEndOffset, leaderEpoch, 0, 1, 1, false);
         RecordCursor records = RecordBatch.at(work.batch(), 0).records();

@@ -43,21 +43,19 @@ import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.FreshMetadataBarrier;
@@ -100,7 +98,6 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
-import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -575,7 +572,7 @@ public final class TieredBroker implements Clock {
     public ProduceOutcome write(ByteBuffer batch) {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(replica()
-                        .produce(request(
+                        .produce(ProduceBatchRequestFixture.request(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -753,29 +750,5 @@ public final class TieredBroker implements Clock {
                 0,
                 CommitModes.COMMIT,
                 ElectionState.NONE);
-    }
-
-    /** Creates a request for a batch that was sent without additional sequence information. */
-    private static ProduceBatchRequest request(
-            ByteBuffer batch,
-            BatchHeader header,
-            RequiredAcks acks,
-            long arrivedNs,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            ProduceBatchRequest.Reply reply,
-            FlushableMessageStream stream) {
-        return new ProduceBatchRequest(
-                batch,
-                header,
-                acks,
-                arrivedNs,
-                timeoutMs,
-                clientLeaderEpoch,
-                SentSequences.NONE,
-                ReplicaEvent.Produced.AT_LOG_END,
-                null,
-                reply,
-                stream);
     }
 }

@@ -110,7 +110,7 @@ final class LeaderProduceHandler {
                     ErrorCode.INVALID_TRANSACTION_STATE,
                     "the topic was deleted and restored during this transaction; abort the transaction");
         }
-        return log.checkSequence(event.header(), event.sequences(), renamedOffset);
+        return log.checkSequence(event.header(), event.options().sequences(), renamedOffset);
     }
 
     private boolean continuesTransactionFromBelow(BatchHeader batch, long offset) {
@@ -138,7 +138,7 @@ final class LeaderProduceHandler {
 
     private void append(ReplicaEvent.Produced event, long nowMs, List<ReplicaEffect> effects) {
         BatchHeader header = event.header();
-        if (event.acks() == RequiredAcks.ALL) {
+        if (event.options().acks() == RequiredAcks.ALL) {
             if (configuration.isrSize() < configuration.minimum()) {
                 refuse(event.requestId(), ErrorCode.NOT_ENOUGH_REPLICAS, smallIsr(), effects);
                 return;
@@ -162,7 +162,7 @@ final class LeaderProduceHandler {
         transferTrigger.leaderAppends(nowMs);
         appendingRequestId = event.requestId();
         effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
-        if (event.acks() == RequiredAcks.ALL) {
+        if (event.options().acks() == RequiredAcks.ALL) {
             pending.add(new Pending(event.requestId(), baseOffset, nextOffset, event.deadlineMs(), false));
         } else if (waitsUntilReadable(event)) {
             unreadable.addInOrder(
@@ -174,7 +174,7 @@ final class LeaderProduceHandler {
     }
 
     private boolean waitsUntilReadable(ReplicaEvent.Produced event) {
-        return event.acks() == RequiredAcks.LEADER_READABLE && commitsAlone();
+        return event.options().acks() == RequiredAcks.LEADER_READABLE && commitsAlone();
     }
 
     private static long readableDeadlineMs(ReplicaEvent.Produced event, long nowMs) {
@@ -214,7 +214,7 @@ final class LeaderProduceHandler {
     private void completeDuplicate(
             ReplicaEvent.Produced event, SequenceCheckResult.Duplicate duplicate, List<ReplicaEffect> effects) {
         long nextOffset = duplicate.lastOffset() + 1;
-        if (event.acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
+        if (event.options().acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
             acknowledge(
                     event.requestId(),
                     duplicate.firstOffset(),

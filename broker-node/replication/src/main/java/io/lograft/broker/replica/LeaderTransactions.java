@@ -83,7 +83,7 @@ final class LeaderTransactions {
     }
 
     void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
-        switch (event.transaction()) {
+        switch (event.options().transaction()) {
             case TransactionalBatchInfo.Records records -> records(event, nowMs, effects);
             case TransactionalBatchInfo.Marker marker -> marker(event, marker.decision(), nowMs, effects);
             case TransactionalBatchInfo.OrphanEnd end -> orphanEnd(event, end, nowMs, effects);
@@ -139,7 +139,8 @@ final class LeaderTransactions {
     /** Returns the coordinator request that a batch must wait for, or empty if it can be appended or refused now. */
     private Optional<ReplicaEffect.CoordinatorRequest> requestFor(Produced event) {
         BatchHeader header = event.header();
-        TransactionalBatchInfo.Records records = (TransactionalBatchInfo.Records) event.transaction();
+        TransactionalBatchInfo.Records records =
+                (TransactionalBatchInfo.Records) event.options().transaction();
         PartitionProducerStatus status = log.producer(header.producerId());
         Admission admission = admissions.get(header.producerId());
         boolean isAdmitted = admission != null
@@ -213,7 +214,7 @@ final class LeaderTransactions {
             refuseParked(
                     producer.producerId(),
                     batch -> batch.header().producerEpoch() == producer.epoch()
-                            && batch.transaction().equals(request.records()),
+                            && batch.options().transaction().equals(request.records()),
                     failure.code(),
                     failure.message(),
                     effects);

@@ -287,10 +287,10 @@ public final class PartitionReplica {
     // ---- requests that only a leader of the right epoch takes
 
     private void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
-        ErrorCode code = leadershipError(event.clientLeaderEpoch());
+        ErrorCode code = leadershipError(event.options().clientLeaderEpoch());
         if (code != ErrorCode.NONE) {
-            refuse(event, code, leadershipMessage(event.clientLeaderEpoch()), effects);
-        } else if (event.transaction() == null) {
+            refuse(event, code, leadershipMessage(event.options().clientLeaderEpoch()), effects);
+        } else if (event.options().transaction() == null) {
             leader.writes().produced(event, nowMs, effects);
         } else {
             leader.transactions().produced(event, nowMs, effects);

@@ -1,14 +1,12 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
-import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
@@ -76,20 +74,9 @@ public sealed interface ReplicaEvent {
      * @param requestId chosen by the shell, comes back in {@link ReplicaEffect.Complete}, exactly once
      * @param header as sent: base offset 0
      * @param deadlineMs when an unfinished acks=all request is to be answered REQUEST_TIMED_OUT
-     * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
-     * @param sequences what the client said of its sequences beside the batch
      * @param atOffset the only offset that the batch may get, {@link #AT_LOG_END} for wherever the log ends
-     * @param transaction null for a batch that belongs to no transaction
      */
-    record Produced(
-            long requestId,
-            BatchHeader header,
-            RequiredAcks acks,
-            long deadlineMs,
-            int clientLeaderEpoch,
-            SentSequences sequences,
-            long atOffset,
-            TransactionalBatchInfo transaction)
+    record Produced(long requestId, BatchHeader header, ProduceOptions options, long deadlineMs, long atOffset)
             implements ReplicaEvent {
         /** The value of {@code atOffset} for a batch that may get any offset. */
         public static final long AT_LOG_END = -1;

@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
@@ -15,7 +16,6 @@ import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
 import io.lograft.record.BatchValidator;
 import io.lograft.record.RecordBatch;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,14 +112,13 @@ public final class OffsetPreservingAppender {
             works.add(new ProduceBatchRequest(
                     batch.bytes(),
                     batch.header(),
-                    isAwaited ? RequiredAcks.ALL : RequiredAcks.LEADER,
-                    System.nanoTime(),
-                    options.timeoutMs(),
-                    options.leaderEpoch(),
-                    SentSequences.NONE,
+                    ProduceOptions.of(
+                            isAwaited ? RequiredAcks.ALL : RequiredAcks.LEADER,
+                            options.timeoutMs(),
+                            options.leaderEpoch()),
                     batch.baseOffset(),
-                    null,
-                    (outcome, appendTimeMs) -> replies.take(outcome),
+                    System.nanoTime(),
+                    replies,
                     () -> {}));
         }
         if (!partition.produceTogether(works)) {
@@ -160,7 +159,7 @@ public final class OffsetPreservingAppender {
     }
 
     /** Waits for the outcomes of all batches of a request. */
-    private static final class Replies {
+    private static final class Replies implements ProduceBatchRequest.Reply {
         private final long nextOffset;
         private final Consumer<Outcome> reply;
 
@@ -177,7 +176,8 @@ public final class OffsetPreservingAppender {
             this.reply = reply;
         }
 
-        private void take(ProduceOutcome outcome) {
+        @Override
+        public void complete(ProduceOutcome outcome, long logAppendTimeMs) {
             Outcome result;
             synchronized (this) {
                 if (refusal == null && outcome instanceof ProduceOutcome.Refused refused) {

@@ -6,6 +6,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -58,43 +59,6 @@ public final class ProduceBatchDispatcher {
             EventLoopGroup codecs,
             Supplier<ProduceSchemaValidation> schemas) {}
 
-    /**
-     * One batch as it came.
-     *
-     * @param bytes the batch, which the partition takes over
-     * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
-     * @param sequences those that the client sent beside the batch
-     * @param producerUser the user whose sequences a named producer counts under; empty for those of the name alone
-     * @param transaction the transactional id and the flow of the request, if it names an id
-     */
-    public record Batch(
-            PartitionId partition,
-            ByteBuffer bytes,
-            RequiredAcks acks,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            SentSequences sequences,
-            Optional<String> producerUser,
-            Optional<TransactionalBatchInfo.Records> transaction) {
-
-        /** Returns a copy of this batch with a transactional id. */
-        public Batch inTransaction(String transactionalId, TransactionProtocolVersion flow) {
-            return new Batch(
-                    partition,
-                    bytes,
-                    acks,
-                    timeoutMs,
-                    clientLeaderEpoch,
-                    sequences,
-                    producerUser,
-                    Optional.of(new TransactionalBatchInfo.Records(transactionalId, flow)));
-        }
-
-        private Batch with(SentSequences other) {
-            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, other, producerUser, transaction);
-        }
-    }
-
     /** Receives the result of a batch. This alias keeps the fronts independent of the replica runtime. */
     @FunctionalInterface
     public interface Reply extends ProduceBatchRequest.Reply {}
@@ -124,7 +88,7 @@ public final class ProduceBatchDispatcher {
 
     /** A batch whose frame is sound. */
     private record Arrival(
-            Batch batch,
+            ProduceOptions options,
             Optional<Caller> sender,
             ReplicaRuntime partition,
             RecordBatch framed,
@@ -147,16 +111,16 @@ public final class ProduceBatchDispatcher {
     }
 
     /** Takes a batch that the broker itself has made. */
-    public void accept(Batch batch, Reply reply) {
-        accept(batch, Optional.empty(), reply);
+    public void accept(PartitionId id, ByteBuffer batch, ProduceOptions options, Reply reply) {
+        accept(id, batch, options, Optional.empty(), reply);
     }
 
-    /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
-    public void accept(Batch batch, Optional<Caller> sender, Reply reply) {
-        Optional<ReplicaRuntime> found = partitions.find(batch.partition());
+    /** Hands the batch to its partition, which takes over the buffer, or refuses it. The reply comes once, on any thread. */
+    public void accept(PartitionId id, ByteBuffer batch, ProduceOptions options, Optional<Caller> sender, Reply reply) {
+        Optional<ReplicaRuntime> found = partitions.find(id);
         if (found.isEmpty() || hasLostLeadership(found.get())) {
-            retryDetector.refusedUnread(batch.partition());
-            PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(batch.partition());
+            retryDetector.refusedUnread(id);
+            PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
             reply.complete(
                     new ProduceOutcome.Refused(
                             notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch()),
@@ -172,27 +136,27 @@ public final class ProduceBatchDispatcher {
             return;
         }
         ProducedBatchValidator check = partition.produceCheck();
-        BatchVerdict frame = check.checkFrame(batch.bytes());
+        BatchVerdict frame = check.checkFrame(batch);
         if (frame.fault().isPresent()) {
-            retryDetector.refusedUnread(batch.partition());
+            retryDetector.refusedUnread(id);
             refuse(reply, partition, frame.fault().get(), List.of());
             return;
         }
         long arrivedNs = System.nanoTime();
         BatchHeader header = frame.batch().header();
         Optional<BatchFault> mismatch =
-                TransactionalBatchCheck.check(header, batch.transaction(), batch.acks() == RequiredAcks.ALL);
+                TransactionalBatchCheck.check(header, options.transaction(), options.acks() == RequiredAcks.ALL);
         if (mismatch.isPresent()) {
             refuse(reply, partition, mismatch.get(), List.of());
             return;
         }
         Arrival arrival = new Arrival(
-                withSequenceHint(batch, header),
+                forPartition(id, header, options),
                 sender,
                 partition,
                 frame.batch(),
                 arrivedNs,
-                tracked(partition, batch, reply));
+                tracked(partition, options, reply));
         if (!check.isCostly(header)
                 && line.isEmpty()
                 && tryFinish(arrival, ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED)) {
@@ -213,13 +177,13 @@ public final class ProduceBatchDispatcher {
     }
 
     /** Counts the batch as waiting at its partition until the returned reply is given. */
-    private static Reply tracked(ReplicaRuntime partition, Batch batch, Reply reply) {
-        if (batch.timeoutMs() < TRACKED_TIMEOUT_MS_MIN) {
+    private static Reply tracked(ReplicaRuntime partition, ProduceOptions options, Reply reply) {
+        if (options.timeoutMs() < TRACKED_TIMEOUT_MS_MIN) {
             return reply;
         }
-        Flow plain = batch.acks() == RequiredAcks.ALL ? COMMITTED_WRITES : OTHER_WRITES;
+        Flow plain = options.acks() == RequiredAcks.ALL ? COMMITTED_WRITES : OTHER_WRITES;
         UnservedRequestTracker.Request request =
-                partition.unserved().begin(batch.transaction().isPresent() ? TRANSACTIONAL_WRITES : plain);
+                partition.unserved().begin(options.transaction() != null ? TRANSACTIONAL_WRITES : plain);
         return (outcome, logAppendTimeMs) -> {
             if (outcome instanceof ProduceOutcome.Refused refused) {
                 request.refused(refused.failure());
@@ -230,12 +194,17 @@ public final class ProduceBatchDispatcher {
         };
     }
 
-    /** Adds what the partition must know to tell where the producer's sequences may begin. */
-    private Batch withSequenceHint(Batch batch, BatchHeader header) {
-        if (header.isTransactional() && batch.transaction().orElseThrow().flow() == TransactionProtocolVersion.V2) {
-            return batch.with(SentSequences.EPOCH_PER_TRANSACTION);
+    /**
+     * Adds what the partition must know to tell where the producer's sequences may begin. A batch that is not
+     * transactional loses the transactional id of its request.
+     */
+    private ProduceOptions forPartition(PartitionId id, BatchHeader header, ProduceOptions sent) {
+        ProduceOptions options = header.isTransactional() ? sent : sent.withoutTransaction();
+        if (options.transaction() instanceof TransactionalBatchInfo.Records records
+                && records.flow() == TransactionProtocolVersion.V2) {
+            return options.withSequences(SentSequences.EPOCH_PER_TRANSACTION);
         }
-        return retryDetector.isRewind(batch.partition(), header) ? batch.with(SentSequences.OLDEST_PENDING) : batch;
+        return retryDetector.isRewind(id, header) ? options.withSequences(SentSequences.OLDEST_PENDING) : options;
     }
 
     /** Refuses a batch for which its front has no room, in its place among the others. */
@@ -290,41 +259,40 @@ public final class ProduceBatchDispatcher {
     }
 
     private void submit(Arrival arrival, RecordBatch checked) {
-        Batch batch = arrival.batch();
         ReplicaRuntime partition = arrival.partition();
-        Reply reply = arrival.reply();
-        SentSequences sequences = assignToUser(checked, batch);
-        ProduceBatchRequest work = new ProduceBatchRequest(
+        ProduceOptions options = assignToUser(checked, arrival.options(), arrival.sender());
+        ProduceBatchRequest request = new ProduceBatchRequest(
                 checked.bytes(),
                 checked.header(),
-                batch.acks(),
-                arrival.arrivedNs(),
-                batch.timeoutMs(),
-                batch.clientLeaderEpoch(),
-                sequences,
+                options,
                 ReplicaEvent.Produced.AT_LOG_END,
-                arrival.framed().header().isTransactional()
-                        ? batch.transaction().orElseThrow()
-                        : null,
-                reply,
+                arrival.arrivedNs(),
+                arrival.reply(),
                 responses);
-        boolean isTaken = arrival.sender()
-                .map(sender -> partition.produce(work, () -> Tenant.of(sender.identity()), sender.clientId()))
-                .orElseGet(() -> partition.produce(work));
-        if (!isTaken) {
+        if (!produce(partition, request, arrival.sender())) {
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
+            refuse(arrival.reply(), ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
         }
     }
 
-    /** Gives the batch of a named producer its user's id, and returns the sequences that go with it. */
-    private static SentSequences assignToUser(RecordBatch checked, Batch batch) {
+    /** Gives the batch of a named producer its user's id, and returns the options that go with it. */
+    private static ProduceOptions assignToUser(RecordBatch checked, ProduceOptions options, Optional<Caller> sender) {
         long sentId = checked.header().producerId();
-        if (!NamedProducerId.isNamed(sentId) || batch.producerUser().isEmpty()) {
-            return batch.sequences();
+        Optional<String> user =
+                NamedProducerId.isNamed(sentId) ? sender.flatMap(Caller::producerUser) : Optional.empty();
+        if (user.isEmpty()) {
+            return options;
         }
-        checked.assignProducerId(NamedProducerId.ofUser(batch.producerUser().get(), sentId));
-        return batch.sequences().sentAs(sentId);
+        checked.assignProducerId(NamedProducerId.ofUser(user.get(), sentId));
+        return options.withSequences(options.sequences().sentAs(sentId));
+    }
+
+    private static boolean produce(ReplicaRuntime partition, ProduceBatchRequest request, Optional<Caller> sender) {
+        if (sender.isEmpty()) {
+            return partition.produce(request);
+        }
+        Caller caller = sender.get();
+        return partition.produce(request, () -> Tenant.of(caller.identity()), caller.clientId());
     }
 
     private void refuse(Reply reply, ReplicaRuntime partition, BatchFault fault, List<RecordFault> records) {

@@ -17,10 +17,10 @@ public final class TransactionalBatchCheck {
      * Returns a fault if the batch and its request disagree. The coordinator checks whether the transactional id owns
      * the producer id.
      *
-     * @param transaction the request's transactional id, which only a transactional batch needs
+     * @param transaction the request's transactional id, which only a transactional batch needs; null if it names none
      */
     public static Optional<BatchFault> check(
-            BatchHeader header, Optional<TransactionalBatchInfo.Records> transaction, boolean isAcksAll) {
+            BatchHeader header, TransactionalBatchInfo transaction, boolean isAcksAll) {
         boolean hasTransactionalProducer = TransactionalProducerIds.isTransactional(header.producerId());
         if (!header.isTransactional()) {
             return hasTransactionalProducer
@@ -28,7 +28,7 @@ public final class TransactionalBatchCheck {
                             + " has a transactional id, and writes only in transactions")
                     : Optional.empty();
         }
-        if (transaction.isEmpty()) {
+        if (!(transaction instanceof TransactionalBatchInfo.Records records)) {
             return refused("the batch is transactional, but its request names no transactional id");
         }
         if (!hasTransactionalProducer) {
@@ -41,7 +41,7 @@ public final class TransactionalBatchCheck {
         if (!isAcksAll) {
             return refused("a transaction needs acks=all, because its commit could otherwise outlast its records");
         }
-        return TransactionRequest.checkId(transaction.get().transactionalId())
+        return TransactionRequest.checkId(records.transactionalId())
                 .map(refused -> new BatchFault(refused.code(), refused.message()));
     }
 

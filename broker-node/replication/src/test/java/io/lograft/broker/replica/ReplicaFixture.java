@@ -7,7 +7,6 @@ import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimLog;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
-import io.lograft.record.SentSequences;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -209,12 +208,9 @@ final class ReplicaFixture {
         turn(new ReplicaEvent.Produced(
                 id,
                 batch.header(),
-                acks,
+                ProduceOptions.of(acks, 30_000, -1),
                 nowMs + 30_000,
-                -1,
-                SentSequences.NONE,
-                ReplicaEvent.Produced.AT_LOG_END,
-                null));
+                ReplicaEvent.Produced.AT_LOG_END));
         return id;
     }
 
@@ -224,7 +220,7 @@ final class ReplicaFixture {
         SimBatch batch = SimBatch.fromClient(-1, -1, -1, records, "p" + id);
         requests.put(id, batch);
         turn(new ReplicaEvent.Produced(
-                id, batch.header(), RequiredAcks.LEADER, nowMs + 30_000, -1, SentSequences.NONE, offset, null));
+                id, batch.header(), ProduceOptions.of(RequiredAcks.LEADER, 30_000, -1), nowMs + 30_000, offset));
         return id;
     }
 

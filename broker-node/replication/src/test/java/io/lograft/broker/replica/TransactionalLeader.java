@@ -141,12 +141,9 @@ final class TransactionalLeader {
         ReplicaEvent.Produced event = new ReplicaEvent.Produced(
                 requests.size(),
                 header,
-                RequiredAcks.ALL,
+                new ProduceOptions(RequiredAcks.ALL, TIMEOUT_MS, -1, sequences, write),
                 nowMs + TIMEOUT_MS,
-                -1,
-                sequences,
-                ReplicaEvent.Produced.AT_LOG_END,
-                write);
+                ReplicaEvent.Produced.AT_LOG_END);
         requests.put(event.requestId(), event);
         return event;
     }
@@ -184,7 +181,7 @@ final class TransactionalLeader {
     }
 
     private void append(ReplicaEvent.Produced event) {
-        switch (event.transaction()) {
+        switch (event.options().transaction()) {
             case TransactionalBatchInfo.Records records -> {
                 BatchHeader sent = event.header();
                 producers.appended(header(log.size(), sent.producerEpoch(), sent.baseSequence()), 0);

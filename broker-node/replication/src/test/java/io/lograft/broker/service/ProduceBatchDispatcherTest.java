@@ -7,6 +7,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.validation.ProduceRules;
@@ -21,7 +22,6 @@ import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
 import io.lograft.record.RecordFault;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -196,15 +196,9 @@ class ProduceBatchDispatcherTest {
             BatchBuilder batch = new BatchBuilder(100);
             batch.append(1_000, null, value.getBytes(StandardCharsets.UTF_8));
             intake.accept(
-                    new ProduceBatchDispatcher.Batch(
-                            FuzzedBroker.LED,
-                            ByteBuffer.wrap(batch.build(BatchOptions.plain(Compression.NONE))),
-                            RequiredAcks.LEADER,
-                            1_000,
-                            -1,
-                            SentSequences.NONE,
-                            Optional.empty(),
-                            Optional.empty()),
+                    FuzzedBroker.LED,
+                    ByteBuffer.wrap(batch.build(BatchOptions.plain(Compression.NONE))),
+                    ProduceOptions.of(RequiredAcks.LEADER, 1_000, -1),
                     (outcome, timeMs) -> outcomes.add(value
                             + switch (outcome) {
                                 case ProduceOutcome.Acknowledged written -> " at " + written.baseOffset();

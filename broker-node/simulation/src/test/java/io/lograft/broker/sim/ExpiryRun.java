@@ -17,6 +17,7 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;

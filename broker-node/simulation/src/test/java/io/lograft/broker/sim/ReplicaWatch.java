@@ -2,6 +2,7 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -152,13 +153,9 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
         runtime.produce(new ProduceBatchRequest(
                 batch,
                 BatchHeader.read(batch, 0),
-                RequiredAcks.ALL,
-                0,
-                10_000,
-                leaderEpoch,
-                sent,
+                new ProduceOptions(RequiredAcks.ALL, 10_000, leaderEpoch, sent, null),
                 ReplicaEvent.Produced.AT_LOG_END,
-                null,
+                0,
                 (outcome, appendTimeMs) -> answer.accept(outcome),
                 () -> {}));
     }

@@ -246,7 +246,11 @@ final class SimBrokerGroups implements SimCoordination {
             if (mutation != Mutation.GROUP_ANSWERS_NOT_HELD) {
                 return replica.runtime().produce(work);
             }
-            replica.produce(work.batch(), work.clientLeaderEpoch(), work.sequences(), ignored -> {});
+            replica.produce(
+                    work.batch(),
+                    work.options().clientLeaderEpoch(),
+                    work.options().sequences(),
+                    ignored -> {});
             work.reply().complete(new ProduceOutcome.Acknowledged(0, view().leaderEpoch(), 0, 1, 1, false), -1);
             return true;
         }

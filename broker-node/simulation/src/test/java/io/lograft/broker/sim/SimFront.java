@@ -8,6 +8,7 @@ import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -102,32 +103,28 @@ public final class SimFront {
             int leaderEpoch,
             SentSequences sent,
             Consumer<ProduceOutcome> answer) {
-        accept(batch(partition, bytes, leaderEpoch, sent), answer);
+        accept(
+                partition,
+                bytes,
+                new ProduceOptions(RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, sent, null),
+                answer);
     }
 
     public CompletableFuture<ProduceOutcome> produceInTransaction(
             PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionProtocolVersion flow) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
-        accept(batch(partition, bytes, -1, SentSequences.NONE).inTransaction(transactionalId, flow), answer::complete);
+        accept(
+                partition,
+                bytes,
+                ProduceOptions.of(RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, -1).inTransaction(transactionalId, flow),
+                answer::complete);
         return answer;
     }
 
-    private static ProduceBatchDispatcher.Batch batch(
-            PartitionId partition, ByteBuffer bytes, int leaderEpoch, SentSequences sent) {
-        return new ProduceBatchDispatcher.Batch(
-                partition,
-                bytes,
-                RequiredAcks.ALL,
-                PRODUCE_TIMEOUT_MS,
-                leaderEpoch,
-                sent,
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    private void accept(ProduceBatchDispatcher.Batch batch, Consumer<ProduceOutcome> answer) {
+    private void accept(
+            PartitionId partition, ByteBuffer bytes, ProduceOptions options, Consumer<ProduceOutcome> answer) {
         new ProduceBatchDispatcher(intakes, 0, () -> {})
-                .accept(batch, (outcome, appendTimeMs) -> answer.accept(outcome));
+                .accept(partition, bytes, options, (outcome, appendTimeMs) -> answer.accept(outcome));
     }
 
     Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {

@@ -13,9 +13,9 @@ import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.WorkerSession;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
@@ -27,13 +27,11 @@ import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordHeader;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -87,15 +85,9 @@ final class QueueBench {
         cluster.leaderOf(to)
                 .intake()
                 .accept(
-                        new ProduceBatchDispatcher.Batch(
-                                to,
-                                batch,
-                                RequiredAcks.ALL,
-                                5_000,
-                                -1,
-                                SentSequences.NONE,
-                                Optional.empty(),
-                                Optional.empty()),
+                        to,
+                        batch,
+                        ProduceOptions.of(RequiredAcks.ALL, 5_000, -1),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }

@@ -16,9 +16,9 @@ import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.WorkerSession;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -41,7 +41,6 @@ import io.lograft.record.Compression;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordCursor;
 import io.lograft.record.RecordHeader;
-import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -96,15 +95,9 @@ final class QueueCoordinationTest {
         cluster.leaderOf(to)
                 .intake()
                 .accept(
-                        new ProduceBatchDispatcher.Batch(
-                                to,
-                                batch,
-                                RequiredAcks.ALL,
-                                5_000,
-                                -1,
-                                SentSequences.NONE,
-                                Optional.empty(),
-                                Optional.empty()),
+                        to,
+                        batch,
+                        ProduceOptions.of(RequiredAcks.ALL, 5_000, -1),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }

@@ -19,10 +19,10 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.FullDisks;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.transaction.TransactionEndReason;
@@ -48,7 +48,6 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
-import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
@@ -387,7 +386,7 @@ final class TransactionCoordinationTest {
     void batchesThatDoNotFitTheirTransactionalIdAreRefused() {
         start();
         PartitionId first = partitions.getFirst();
-        UnaryOperator<ProduceBatchDispatcher.Batch> own = sent -> sent.inTransaction(ID, V2);
+        UnaryOperator<ProduceOptions> own = sent -> sent.inTransaction(ID, V2);
         TransactionalProducerIdAndEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
         TransactionalProducerIdAndEpoch named = new TransactionalProducerIdAndEpoch(NamedProducerId.of(ID), (short) 0);
         assertThat(List.of(
@@ -439,20 +438,14 @@ final class TransactionCoordinationTest {
     }
 
     private CompletableFuture<ErrorCode> write(
-            PartitionId id, ByteBuffer bytes, UnaryOperator<ProduceBatchDispatcher.Batch> request) {
+            PartitionId id, ByteBuffer bytes, UnaryOperator<ProduceOptions> request) {
         CompletableFuture<ErrorCode> code = new CompletableFuture<>();
         cluster.leaderOf(id)
                 .intake()
                 .accept(
-                        request.apply(new ProduceBatchDispatcher.Batch(
-                                id,
-                                bytes,
-                                RequiredAcks.ALL,
-                                5_000,
-                                -1,
-                                SentSequences.NONE,
-                                Optional.empty(),
-                                Optional.empty())),
+                        id,
+                        bytes,
+                        request.apply(ProduceOptions.of(RequiredAcks.ALL, 5_000, -1)),
                         (outcome, timeMs) -> code.complete(
                                 outcome instanceof ProduceOutcome.Refused refused ? refused.code() : ErrorCode.NONE));
         return code;

@@ -5,18 +5,18 @@ import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The gRPC service that handles other brokers' requests about queues. Thread-safe. */
@@ -99,18 +99,13 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
     }
 
     private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> response) {
-        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
-                QueuePeerMessageCodec.partition(request),
-                ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
-                RequiredAcks.ALL,
-                DEAD_LETTERS_WITHIN_MS,
-                -1,
-                SentSequences.NONE,
-                Optional.empty(),
-                Optional.empty());
+        PartitionId partition = QueuePeerMessageCodec.partition(request);
+        ByteBuffer batch = ByteBuffer.wrap(request.getDeadLetters().toByteArray());
         new ProduceBatchDispatcher(context.local().intakes(), request.getPartition(), () -> {})
                 .accept(
+                        partition,
                         batch,
+                        ProduceOptions.of(RequiredAcks.ALL, DEAD_LETTERS_WITHIN_MS, -1),
                         (outcome, timeMs) -> response.complete(
                                 outcome instanceof ProduceOutcome.Refused refused
                                         ? QueuePeerMessageCodec.refusal(refused.code(), refused.message())

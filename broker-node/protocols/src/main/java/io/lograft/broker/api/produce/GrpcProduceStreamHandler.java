@@ -8,6 +8,7 @@ import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.FlushableMessageStream;
@@ -168,7 +169,7 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
 
     private void submit(ProduceBatch request, PartitionId partition, ProduceBatchDispatcher.Reply reply) {
         try {
-            intake.accept(batchOf(request, partition), caller, reply);
+            intake.accept(partition, WireBytes.take(request.getRecords()), optionsOf(request), caller, reply);
         } catch (RuntimeException failed) {
             // Bad input from a client must not leak the budget or stop a shared loop.
             LOG.error("a produced batch could not be checked", failed);
@@ -176,19 +177,16 @@ final class GrpcProduceStreamHandler implements StreamObserver<ProduceRequest>, 
         }
     }
 
-    private ProduceBatchDispatcher.Batch batchOf(ProduceBatch request, PartitionId partition) {
-        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
-                partition,
-                WireBytes.take(request.getRecords()),
+    private ProduceOptions optionsOf(ProduceBatch request) {
+        ProduceOptions options = new ProduceOptions(
                 acks(request),
                 limits.timeoutMs(request.getTimeoutMs()),
                 request.getCurrentLeaderEpoch(),
                 SentSequences.ofNamedProducer(request.getFirstSequence(), request.getPreviousSequence()),
-                caller.flatMap(Caller::producerUser),
-                Optional.empty());
+                null);
         return request.getTransactionalId().isEmpty()
-                ? batch
-                : batch.inTransaction(request.getTransactionalId(), TransactionProtocolVersion.V2);
+                ? options
+                : options.inTransaction(request.getTransactionalId(), TransactionProtocolVersion.V2);
     }
 
     private void refuse(ProduceBatch request) {

@@ -9,6 +9,7 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
@@ -19,7 +20,6 @@ import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordFault;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,19 +86,13 @@ public final class ProduceHandler implements KafkaRequestHandler {
                 } else {
                     ByteBuffer bytes = copyIfSmall(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
-                    ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
+                    ProduceOptions options = ProduceOptions.of(acks.get(), limits.timeoutMs(request.timeoutMs()), -1);
+                    intake.accept(
                             partition,
                             bytes,
-                            acks.get(),
-                            limits.timeoutMs(request.timeoutMs()),
-                            -1,
-                            SentSequences.NONE,
-                            call.caller().producerUser(),
-                            Optional.empty());
-                    intake.accept(
                             transactionalId.isEmpty()
-                                    ? batch
-                                    : batch.inTransaction(
+                                    ? options
+                                    : options.inTransaction(
                                             transactionalId, KafkaProtocolConstants.flow(call.api(), call.version())),
                             Optional.of(call.caller()),
                             (outcome, appendTimeMs) -> results.take(at, outcome, appendTimeMs));

@@ -19,21 +19,19 @@ import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
-import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ProduceBatchRequestFixture;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.LocalReplicaDescriber;
@@ -56,7 +54,6 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.NamedProducerId;
-import io.lograft.record.SentSequences;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
@@ -325,7 +322,7 @@ final class LeaderOffsetsTest {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(registry.find(ORDERS)
                         .orElseThrow()
-                        .produce(request(
+                        .produce(ProduceBatchRequestFixture.request(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -382,30 +379,6 @@ final class LeaderOffsetsTest {
                 diskBudget,
                 metrics,
                 new TransactionCoordinatorPort());
-    }
-
-    /** Creates a request for a batch that was sent without additional sequence information. */
-    private static ProduceBatchRequest request(
-            ByteBuffer batch,
-            BatchHeader header,
-            RequiredAcks acks,
-            long arrivedNs,
-            long timeoutMs,
-            int clientLeaderEpoch,
-            ProduceBatchRequest.Reply reply,
-            FlushableMessageStream stream) {
-        return new ProduceBatchRequest(
-                batch,
-                header,
-                acks,
-                arrivedNs,
-                timeoutMs,
-                clientLeaderEpoch,
-                SentSequences.NONE,
-                ReplicaEvent.Produced.AT_LOG_END,
-                null,
-                reply,
-                stream);
     }
 
     /** Creates a specification without remote storage or throttled followers. */

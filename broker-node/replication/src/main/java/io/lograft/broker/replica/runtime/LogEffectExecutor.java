@@ -93,7 +93,7 @@ final class LogEffectExecutor {
                     ? log.appendWithItsTimes(work.batch(), work.header(), append.leaderEpoch(), wallMs())
                     : log.appendAsLeader(work.batch(), work.header(), append.leaderEpoch(), wallMs());
             requests.appended(append.requestId(), result.logAppendTimeMs());
-            log.noteSequences(work.header(), work.sequences());
+            log.noteSequences(work.header(), work.options().sequences());
             dependencies.metrics().appendTook(System.nanoTime() - startNs);
             traffic.produced(work.header().recordCount(), result.sizeBytes());
             dependencies.metrics().produced(work.header().recordCount(), result.sizeBytes());

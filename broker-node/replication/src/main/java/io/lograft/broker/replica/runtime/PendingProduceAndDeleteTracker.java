@@ -41,14 +41,7 @@ final class PendingProduceAndDeleteTracker {
         }
         batches.put(++lastId, work);
         partition.on(new ReplicaEvent.Produced(
-                lastId,
-                work.header(),
-                work.acks(),
-                deadlineMs(work.timeoutMs()),
-                work.clientLeaderEpoch(),
-                work.sequences(),
-                work.atOffset(),
-                work.transaction()));
+                lastId, work.header(), work.options(), deadlineMs(work.options().timeoutMs()), work.atOffset()));
     }
 
     /**

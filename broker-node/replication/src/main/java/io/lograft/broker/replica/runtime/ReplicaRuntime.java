@@ -381,7 +381,7 @@ public final class ReplicaRuntime {
                 write,
                 decision,
                 context.loop().clock().wallMs(),
-                outcome -> reply.complete(
+                (outcome, logAppendTimeMs) -> reply.complete(
                         outcome instanceof ProduceOutcome.Refused refused
                                 ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
                                 : new TransactionReply.Written()));

@@ -67,7 +67,7 @@ final class ReplicaTransactionEffectExecutor {
      */
     private void end(TransactionalBatchInfo.OrphanEnd end) {
         requests.produce(ProduceBatchRequest.ofMarker(
-                end, end.decision(), partition.loop().clock().wallMs(), outcome -> {
+                end, end.decision(), partition.loop().clock().wallMs(), (outcome, logAppendTimeMs) -> {
                     if (outcome instanceof ProduceOutcome.Acknowledged) {
                         partition.dependencies().metrics().transactionResolved();
                         LOG.warn(

@@ -1,10 +1,10 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.record.BatchHeader;
-import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 
 /** Creates values of {@code ProduceBatchRequest} for tests, with defaults for the parts that a test does not care about. */
@@ -24,13 +24,9 @@ public final class ProduceBatchRequestFixture {
         return new ProduceBatchRequest(
                 batch,
                 header,
-                acks,
-                arrivedNs,
-                timeoutMs,
-                clientLeaderEpoch,
-                SentSequences.NONE,
+                ProduceOptions.of(acks, timeoutMs, clientLeaderEpoch),
                 ReplicaEvent.Produced.AT_LOG_END,
-                null,
+                arrivedNs,
                 reply,
                 stream);
     }

@@ -46,6 +46,7 @@ import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.RequiredAcks;
@@ -343,17 +344,10 @@ final class CombinedBroker {
             ByteBuffer bytes,
             Optional<TransactionalBatchInfo.Records> transaction) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
-        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
-                partition,
-                bytes,
-                RequiredAcks.ALL,
-                PRODUCE_TIMEOUT_MS,
-                leaderEpoch,
-                SentSequences.NONE,
-                Optional.empty(),
-                transaction);
+        ProduceOptions options = new ProduceOptions(
+                RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, SentSequences.NONE, transaction.orElse(null));
         new ProduceBatchDispatcher(intakes, 0, () -> {})
-                .accept(batch, (outcome, appendTimeMs) -> answer.complete(outcome));
+                .accept(partition, bytes, options, (outcome, appendTimeMs) -> answer.complete(outcome));
         return answer;
     }
 

@@ -14,6 +14,7 @@ import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -34,6 +35,8 @@ import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.model.Isolation;
+import io.lograft.model.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -106,11 +109,13 @@ final class DamagedBroker {
         return transactions;
     }
 
-    CompletableFuture<ProduceOutcome> produce(ProduceBatchDispatcher.Batch batch) {
+    CompletableFuture<ProduceOutcome> produce(PartitionId partition, ByteBuffer batch, ProduceOptions options) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
         new ProduceBatchDispatcher(intakes, 0, () -> {})
                 .accept(
+                        partition,
                         batch,
+                        options,
                         (outcome, appendTimeMs) -> { // A leader that is deposed in the same turn never shows this high
                             // watermark.
                             if (outcome instanceof ProduceOutcome.Acknowledged done) {

@@ -4,9 +4,9 @@ import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.sim.KeyedRecord;
 import io.lograft.broker.sim.SimWorkload;
 import io.lograft.broker.sim.world.Invariant;
@@ -14,7 +14,6 @@ import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
-import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +29,7 @@ import java.util.function.LongConsumer;
 /** The producers of a run. Idempotent ones are short-lived, and retry their last batch much later, so old producer states matter. */
 final class Writers {
     private static final int TIMEOUT_MS = 10_000;
+    private static final ProduceOptions OPTIONS = ProduceOptions.of(RequiredAcks.ALL, TIMEOUT_MS, -1);
     private static final TransactionProtocolVersion FLOW = TransactionProtocolVersion.V2;
 
     private record Write(long producerId, short epoch, int sequence, int count) {
@@ -37,21 +37,12 @@ final class Writers {
             return producerId + "." + epoch + "." + sequence;
         }
 
-        ProduceBatchDispatcher.Batch toBatch(int flags) {
-            ByteBuffer bytes = KeyedRecord.encode(
+        ByteBuffer toBatch(int flags) {
+            return KeyedRecord.encode(
                     BatchOptions.idempotent(Compression.NONE, producerId, epoch, sequence)
                             .withFlags(flags),
                     count,
                     payload());
-            return new ProduceBatchDispatcher.Batch(
-                    DamagedCluster.EVENTS,
-                    bytes,
-                    RequiredAcks.ALL,
-                    TIMEOUT_MS,
-                    -1,
-                    SentSequences.NONE,
-                    Optional.empty(),
-                    Optional.empty());
         }
     }
 
@@ -148,17 +139,20 @@ final class Writers {
     }
 
     private void send(Write write, LongConsumer acknowledged, Runnable failed) {
-        cluster.ask(DamagedCluster.EVENTS, broker -> broker.produce(write.toBatch(0)), outcome -> {
-            if (outcome instanceof ProduceOutcome.Acknowledged done) {
-                cluster.committed().acknowledged(write.payload(), done.baseOffset());
-                acknowledged.accept(done.baseOffset());
-            } else if (outcome instanceof ProduceOutcome.Refused refused
-                    && !refused.code().isRetriable()) {
-                throw Invariant.R7.broken(write + " is told " + refused);
-            } else {
-                failed.run();
-            }
-        });
+        cluster.ask(
+                DamagedCluster.EVENTS,
+                broker -> broker.produce(DamagedCluster.EVENTS, write.toBatch(0), OPTIONS),
+                outcome -> {
+                    if (outcome instanceof ProduceOutcome.Acknowledged done) {
+                        cluster.committed().acknowledged(write.payload(), done.baseOffset());
+                        acknowledged.accept(done.baseOffset());
+                    } else if (outcome instanceof ProduceOutcome.Refused refused
+                            && !refused.code().isRetriable()) {
+                        throw Invariant.R7.broken(write + " is told " + refused);
+                    } else {
+                        failed.run();
+                    }
+                });
     }
 
     // ---- transactions
@@ -184,7 +178,9 @@ final class Writers {
         cluster.ask(
                 DamagedCluster.EVENTS,
                 broker -> broker.produce(
-                        write.toBatch(BatchHeader.TRANSACTIONAL_ATTRIBUTE).inTransaction(id, FLOW)),
+                        DamagedCluster.EVENTS,
+                        write.toBatch(BatchHeader.TRANSACTIONAL_ATTRIBUTE),
+                        OPTIONS.inTransaction(id, FLOW)),
                 outcome -> world.after(world.between(0, 200), () -> {
                     if (!(outcome instanceof ProduceOutcome.Acknowledged)) {
                         beginTransaction(id);

@@ -3,6 +3,7 @@ package io.lograft.broker.sim.transaction;
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.replica.ProduceOptions;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -42,12 +43,14 @@ public final class TransactionMistakes {
             return new ReplicaEvent.Produced(
                     write.requestId(),
                     write.header(),
-                    RequiredAcks.LEADER,
+                    new ProduceOptions(
+                            RequiredAcks.LEADER,
+                            write.options().timeoutMs(),
+                            write.options().clientLeaderEpoch(),
+                            write.options().sequences(),
+                            null),
                     write.deadlineMs(),
-                    write.clientLeaderEpoch(),
-                    write.sequences(),
-                    write.atOffset(),
-                    null);
+                    write.atOffset());
         }
         return event;
     }
