@@ -55,7 +55,7 @@ final class DownloadQuotaTest {
         for (Chunk chunk : chunks) {
             broker.pass(msOf(chunk) + 250);
             read.addAll(broker.drain(cursor));
-            assertThat(cursor.refusal()).isEmpty();
+            assertThat(cursor.state().refusal()).isEmpty();
         }
 
         assertThat(read).isEqualTo(range(0, 120));

@@ -10,6 +10,7 @@ import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchCursorState;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.command.RemoteExtent;
@@ -46,9 +47,12 @@ final class RemoteReadTest {
         Map.of(0L, damaged, missing.baseOffset(), missing.key()).forEach((offset, key) -> {
             PartitionFetchCursor cursor = broker.open(offset);
             assertThat(broker.drain(cursor)).isEmpty();
-            assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
-            assertThat(cursor.isAtLostObject()).isTrue();
-            assertThat(cursor.refusal().orElseThrow().message()).contains(key);
+            assertThat(cursor.state().refusal().orElseThrow().code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+            assertThat(cursor.state())
+                    .isInstanceOfSatisfying(
+                            FetchCursorState.Refused.class,
+                            refused -> assertThat(refused.isAtLostObject()).isTrue());
+            assertThat(cursor.state().refusal().orElseThrow().message()).contains(key);
         });
         assertThat(broker.readFrom(missing.nextOffset())).isEqualTo(range(missing.nextOffset(), 60));
         assertThat(broker.replica().isStopped()).as("the local disk is blamed").isFalse();
@@ -93,7 +97,7 @@ final class RemoteReadTest {
 
         PartitionFetchCursor cursor = broker.open(0);
         assertThat(broker.drain(cursor)).isEmpty();
-        assertThat(cursor.refusal().orElseThrow().message()).contains(key);
+        assertThat(cursor.state().refusal().orElseThrow().message()).contains(key);
 
         broker.store.objects.put(key, manifest);
         broker.pass(2_000);
@@ -110,8 +114,8 @@ final class RemoteReadTest {
         broker.deleteRecords(40);
 
         assertThat(broker.drain(cursor)).isEmpty();
-        assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
-        assertThat(cursor.refusal().orElseThrow().logStartOffset()).isEqualTo(40);
+        assertThat(cursor.state().refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(cursor.state().refusal().orElseThrow().logStartOffset()).isEqualTo(40);
         assertThat(broker.readFrom(40)).isEqualTo(range(40, 60));
     }
 
@@ -151,7 +155,7 @@ final class RemoteReadTest {
         broker.settle();
 
         assertThat(broker.drain(cursor)).isEmpty();
-        assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(cursor.state().refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
     @Test

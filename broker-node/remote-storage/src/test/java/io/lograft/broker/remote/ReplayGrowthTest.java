@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchCursorState;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +30,10 @@ final class ReplayGrowthTest {
         broker.settle();
     }
 
-    private static PartitionFetchCursor.Batches fetch(PartitionFetchCursor cursor) {
+    private static FetchReadResult.Batches fetch(PartitionFetchCursor cursor) {
         return cursor.read(
-                1 << 20, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
+                        1 << 20, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan())
+                .batchesOrNone();
     }
 
     @ParameterizedTest
@@ -75,6 +78,7 @@ final class ReplayGrowthTest {
                                     1,
                                     Integer.MAX_VALUE,
                                     FetchBufferPool.unpooled().loan())
+                            .batchesOrNone()
                             .sizeBytes();
                 }
                 broker.settle();
@@ -92,7 +96,10 @@ final class ReplayGrowthTest {
         PartitionFetchCursor cursor = broker.open(0);
 
         assertThat(broker.drain(cursor)).isEqualTo(range(0, 200));
-        assertThat(cursor.isAtLostObject()).isTrue();
+        assertThat(cursor.state())
+                .isInstanceOfSatisfying(
+                        FetchCursorState.Refused.class,
+                        refused -> assertThat(refused.isAtLostObject()).isTrue());
         assertThat(broker.readFrom(201)).isEqualTo(range(201, 400));
     }
 

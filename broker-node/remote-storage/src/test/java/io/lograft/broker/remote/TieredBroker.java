@@ -65,6 +65,7 @@ import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
@@ -638,8 +639,9 @@ public final class TieredBroker implements Clock {
     public List<Long> drain(PartitionFetchCursor cursor) {
         List<Long> read = new ArrayList<>();
         while (cursor.poll()) {
-            PartitionFetchCursor.Batches batches = cursor.read(
-                    300, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
+            FetchReadResult.Batches batches = cursor.read(
+                            300, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan())
+                    .batchesOrNone();
             for (ByteBuffer slice : batches.aborted().emptiedIn(batches.slices())) {
                 for (BatchReader each = BatchReader.over(slice); each.advance(); ) {
                     if (each.batch().recordCount() > 0 && !each.batch().header().isControl()) {

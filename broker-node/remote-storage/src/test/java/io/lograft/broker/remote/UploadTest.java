@@ -178,7 +178,8 @@ final class UploadTest {
         long start = broker.offset(new Position.Earliest());
         assertThat(start).isBetween(175L, 205L);
         assertThat(broker.readFrom(start)).isEqualTo(range(start, 300));
-        assertThat(broker.open(start - 1).refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(broker.open(start - 1).state().refusal().orElseThrow().code())
+                .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
     @Test
@@ -225,7 +226,7 @@ final class UploadTest {
         long start = broker.offset(new Position.Earliest());
         assertThat(broker.log().sizeBytes()).isBetween(10_000L, 11_200L);
         assertThat(broker.readFrom(start)).isEqualTo(range(start, 290));
-        assertThat(broker.open(0).refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(broker.open(0).state().refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
 
         broker.store.refuses = call -> false;
         broker.assertSwept();

@@ -21,6 +21,7 @@ import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
@@ -163,7 +164,8 @@ public final class SimFront {
             AbortedBatches aborted = AbortedBatches.NONE;
             for (int bytesMax : readSizes) {
                 if (cursor.poll()) {
-                    PartitionFetchCursor.Batches read = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+                    FetchReadResult.Batches read =
+                            cursor.read(bytesMax, Integer.MAX_VALUE, loan).batchesOrNone();
                     // The slices are valid only as long as the loan.
                     read.slices()
                             .forEach(slice -> slices.add(ByteBuffer.allocate(slice.remaining())
@@ -174,12 +176,12 @@ public final class SimFront {
             }
             if (cluster.readsFromFollowers()
                     && !process.replica(partition).core().isLeader()) {
-                checkFollower(partition, start, cursor.refusal());
+                checkFollower(partition, start, cursor.state().refusal());
                 List<SimBatch> batches = SimBatch.decode(slices);
                 cluster.countFollowerBatches(batches.size());
                 batches.forEach(batch -> requireCommitted(partition, batch));
             }
-            return new Response(slices, aborted, cursor.refusal());
+            return new Response(slices, aborted, cursor.state().refusal());
         }
     }
 

@@ -6,6 +6,7 @@ import io.lograft.broker.queue.partition.QueuePartitionLogView;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
@@ -131,11 +132,12 @@ final class CachingQueueLog implements QueuePartitionLogView {
         List<ByteBuffer> slices = List.of();
         cursor.expectScatteredReads();
         if (cursor.poll()) {
-            PartitionFetchCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
+            FetchReadResult.Batches batches =
+                    cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan()).batchesOrNone();
             slices = batches.slices();
             cacheBatches(offset, batches);
         }
-        if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
+        if (slices.isEmpty() && cursor.state().refusal().isEmpty() && preparing == null) {
             preparing = cursor;
             preparingOffset = offset;
             preparingSinceMs = loop.clock().nowMs();
@@ -159,7 +161,8 @@ final class CachingQueueLog implements QueuePartitionLogView {
     /** The queue notices a new leader and a new log start by itself, so only a failed read is remembered. */
     private void end(PartitionFetchCursor cursor) {
         cursor.close();
-        failure = cursor.refusal()
+        failure = cursor.state()
+                .refusal()
                 .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR
                         || refused.code() == ErrorCode.RECORDS_DAMAGED
                         || refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE)
@@ -167,7 +170,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
         failedAtMs = loop.clock().nowMs();
     }
 
-    private void cacheBatches(long offset, PartitionFetchCursor.Batches batches) {
+    private void cacheBatches(long offset, FetchReadResult.Batches batches) {
         cache.evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
         long from = offset;
         for (ByteBuffer slice : batches.slices()) {

@@ -8,6 +8,7 @@ import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchCursorState;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
@@ -122,16 +123,18 @@ final class RedriveDeadLetterReader {
         }
         boolean hasRead = cursor.poll();
         List<ByteBuffer> slices = hasRead
-                ? cursor.read(READ_BYTES, Integer.MAX_VALUE, BUFFERS.loan()).slices()
+                ? cursor.read(READ_BYTES, Integer.MAX_VALUE, BUFFERS.loan())
+                        .batchesOrNone()
+                        .slices()
                 : List.of();
         if (!slices.isEmpty()) {
             finish(collect(slices));
-        } else if (cursor.refusal().isPresent()) {
-            ErrorCode code = cursor.refusal().get().code();
+        } else if (cursor.state() instanceof FetchCursorState.Refused refused) {
+            ErrorCode code = refused.why().code();
             // Retention has moved the log start meanwhile, and the next attempt begins there.
             refuse(
                     code == ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.BUSY : code,
-                    cursor.refusal().get().message());
+                    refused.why().message());
         } else if (hasRead && !cursor.isBehind()) {
             finishAtEnd();
         } else if (hasRead) {

@@ -11,6 +11,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchCursorState;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
@@ -198,8 +200,8 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
                 WireIsolation.of(request.getIsolation()),
                 request.getRack());
         PartitionFetchCursor cursor = environment.reader().open(id, start, tenant, loop, () -> wake(id));
-        if (cursor.refusal().isPresent()) {
-            sendError(request, cursor.refusal().get());
+        if (cursor.state() instanceof FetchCursorState.Refused refused) {
+            sendError(request, refused.why());
         } else if (request.getOffset() < 0) {
             cursor.close();
             String message = cursor.name() + ": offset " + request.getOffset() + " is negative";
@@ -217,10 +219,10 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
      * later.
      */
     private boolean endIfRefused(GrpcFetchSessionPartition state) {
-        if (state.cursor().refusal().isEmpty()) {
+        if (!(state.cursor().state() instanceof FetchCursorState.Refused ended)) {
             return false;
         }
-        FetchDecision.Refused refused = state.cursor().refusal().get();
+        FetchDecision.Refused refused = ended.why();
         readyPartitions.remove(state.id());
         if (refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH) {
             // A new leader does not know yet whether the offset may be read.
@@ -327,7 +329,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
      */
     private long finishDiskRead() {
         GrpcFetchSessionPartition state = atDisk;
-        if (state == null || state.cursor().isWaitingForDisk()) {
+        if (state == null || state.cursor().state() instanceof FetchCursorState.WaitingForDisk) {
             return 0;
         }
         atDisk = null;
@@ -358,9 +360,13 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
         PartitionFetchCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
         FetchBufferPool.Loan loan = environment.reader().buffers().loan();
-        PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
-        if (cursor.isWaitingForDisk()) {
+        FetchReadResult read = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+        if (read instanceof FetchCursorState.WaitingForDisk) {
             atDisk = state;
+        }
+        if (!(read instanceof FetchReadResult.Batches batches)) {
+            loan.close();
+            return false;
         }
         List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
         int sizeBytes = 0;

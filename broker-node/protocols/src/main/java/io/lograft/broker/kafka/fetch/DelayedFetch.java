@@ -18,6 +18,8 @@ import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchCursorState;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.BrokerId;
@@ -114,6 +116,17 @@ final class DelayedFetch {
             this.cursor = cursor;
             this.result = result;
             this.bytesLeft = partition.requested().partitionMaxBytes();
+        }
+
+        void add(FetchReadResult.Batches batches) {
+            slices.addAll(batches.slices());
+            aborted = aborted.and(batches.aborted());
+            bytes += batches.sizeBytes();
+            bytesLeft -= batches.sizeBytes();
+        }
+
+        boolean isWaitingForDisk() {
+            return cursor.state() instanceof FetchCursorState.WaitingForDisk;
         }
     }
 
@@ -302,12 +315,12 @@ final class DelayedFetch {
     private boolean continuePass() {
         long startNs = System.nanoTime();
         long diskTimeNs = 0;
-        while (!unread.isEmpty() && !unread.getFirst().cursor.isWaitingForDisk()) {
+        while (!unread.isEmpty() && !unread.getFirst().isWaitingForDisk()) {
             Position position = unread.getFirst();
             position.partition.polling();
             read(position);
             diskTimeNs += position.cursor.takeDiskTimeNs();
-            if (!position.cursor.isWaitingForDisk()) {
+            if (!position.isWaitingForDisk()) {
                 unread.removeFirst();
             }
         }
@@ -348,33 +361,37 @@ final class DelayedFetch {
             isWaitOver = true;
         } else if (hasRecords) {
             take(position);
-            isFull |= bytesRead > 0 && cursor.isBehind() && !cursor.isWaitingForDisk();
+            isFull |= bytesRead > 0 && cursor.isBehind() && !position.isWaitingForDisk();
         }
         position.result
                 .setHighWatermark(cursor.highWatermark())
                 .setLastStableOffset(cursor.lastStableOffset())
                 .setLogStartOffset(cursor.logStartOffset());
-        if (cursor.isAtLostObject() && position.bytes == 0) {
-            // Kafka answers the same. The fetch still waits, because clients repeat it without a pause.
-            position.result.setErrorCode(KafkaErrors.code(
-                    ApiKeys.FETCH, ErrorCode.INTERNAL, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS));
-        } else if (cursor.refusal()
-                .filter(refused -> refused.code() == ErrorCode.RECORDS_DAMAGED)
-                .isPresent()) {
-            // This fetch waits too. An error would make the client drop the records before the range.
-            if (position.bytes == 0) {
-                position.result.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, ErrorCode.RECORDS_DAMAGED));
-            }
-        } else if (cursor.refusal().isPresent()) {
-            FetchDecision.Refused refused = cursor.refusal().get();
-            position.result.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
-            refuse(position.result, refused);
+        if (cursor.state() instanceof FetchCursorState.Refused refused) {
+            reportRefusal(position, refused);
         } else if (cursor.divergence().isPresent()) {
             OffsetLookupResult.Found end = cursor.divergence().get();
             hasFailure = true;
             position.result.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
                     .setEpoch(end.offsetEpoch())
                     .setEndOffset(end.offset()));
+        }
+    }
+
+    private void reportRefusal(Position position, FetchCursorState.Refused refused) {
+        FetchDecision.Refused why = refused.why();
+        if (refused.isAtLostObject() && position.bytes == 0) {
+            // Kafka answers the same. The fetch still waits, because clients repeat it without a pause.
+            position.result.setErrorCode(KafkaErrors.code(
+                    ApiKeys.FETCH, ErrorCode.INTERNAL, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS));
+        } else if (why.code() == ErrorCode.RECORDS_DAMAGED) {
+            // This fetch waits too. An error would make the client drop the records before the range.
+            if (position.bytes == 0) {
+                position.result.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, ErrorCode.RECORDS_DAMAGED));
+            }
+        } else {
+            position.result.setLogStartOffset(Math.max(why.logStartOffset(), position.cursor.logStartOffset()));
+            refuse(position.result, why);
         }
     }
 
@@ -428,20 +445,24 @@ final class DelayedFetch {
             return;
         }
         int takenMax = isFirst ? environment.memory().firstBatchBytesMax(lease) : room;
-        PartitionFetchCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
-        lacksMemory |= isFirst && takenMax < Integer.MAX_VALUE && position.cursor.wasBatchTooLarge();
+        int takenBytes = switch (position.cursor.read(Math.max(1, room), takenMax, loan)) {
+            case FetchReadResult.Batches batches -> {
+                position.add(batches);
+                yield batches.sizeBytes();
+            }
+            case FetchReadResult.TooLarge _ -> {
+                lacksMemory |= isFirst && takenMax < Integer.MAX_VALUE;
+                yield 0;
+            }
+            case FetchCursorState _ -> 0;
+        };
         // Each further partition would wait for a turn at the disk, most likely to learn the same.
         isOutOfRoom |= hadDiskResult
-                && batches.sizeBytes() == 0
+                && takenBytes == 0
                 && responseRoom < bytesRead
-                && !position.cursor.isWaitingForDisk()
-                && position.cursor.refusal().isEmpty();
-        position.slices.addAll(batches.slices());
-        position.aborted = position.aborted.and(batches.aborted());
-        position.bytes += batches.sizeBytes();
-        position.bytesLeft -= batches.sizeBytes();
-        bytesRead += batches.sizeBytes();
-        lease.take(batches.sizeBytes());
+                && position.cursor.state() instanceof FetchCursorState.Clear;
+        bytesRead += takenBytes;
+        lease.take(takenBytes);
     }
 
     private void respond() {

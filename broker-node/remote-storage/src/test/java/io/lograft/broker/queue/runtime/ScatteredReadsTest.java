@@ -9,6 +9,7 @@ import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.Isolation;
 import io.lograft.record.BatchBuilder;
@@ -108,18 +109,21 @@ final class ScatteredReadsTest {
         }
     }
 
-    private PartitionFetchCursor.Batches fetch(PartitionFetchCursor cursor, int bytesMax) {
+    private FetchReadResult.Batches fetch(PartitionFetchCursor cursor, int bytesMax) {
         for (int step = 0; step < 100; step++) {
             if (cursor.poll()) {
-                PartitionFetchCursor.Batches batches = cursor.read(
-                        bytesMax, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
+                FetchReadResult.Batches batches = cursor.read(
+                                bytesMax,
+                                Integer.MAX_VALUE,
+                                FetchBufferPool.unpooled().loan())
+                        .batchesOrNone();
                 if (batches.sizeBytes() > 0) {
                     return batches;
                 }
             }
             broker.pass(step < 3 ? 0 : 250);
         }
-        throw new AssertionError("no batches: " + cursor.refusal());
+        throw new AssertionError("no batches: " + cursor.state().refusal());
     }
 
     private RecordBatch seek(long offset) {

@@ -17,7 +17,6 @@ import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * One consumer's read position in one partition, on the broker. The reader, such as a Kafka or gRPC fetch handler or a
- * queue, calls {@link #poll}, then {@link #read} if there are records, and then checks {@link #refusal}. No call waits.
+ * queue, calls {@link #poll}, then {@link #read} if there are records, and otherwise checks {@link #state}. No call waits.
  * Instead, the cursor wakes the reader when the fetch offset is validated, when the disk or a slow
  * {@link FetchBatchSource} has the batches, or, after {@link #watch}, when new records arrive. The exception is a cursor
  * from {@link PartitionFetchCursorFactory#openBlocking}, whose reads wait for the disk.
@@ -62,16 +61,15 @@ public final class PartitionFetchCursor implements AutoCloseable {
     /** Whether the cursor reads from a follower, which counts it as a consumer until it ends. */
     private boolean isAtFollower;
 
-    private boolean isAtLostObject;
     /** The replica's state at the last poll. */
     private ReplicaReadBounds view = UNSEEN;
 
     /** Collected during one read, which may span segments. */
     private AbortedBatches aborted = AbortedBatches.NONE;
 
-    private boolean wasBatchTooLarge;
+    /** Null unless the cursor is refused. */
+    private FetchCursorState.Refused refused;
 
-    private Optional<FetchDecision.Refused> refusal = Optional.empty();
     private Optional<OffsetLookupResult.Found> divergence = Optional.empty();
 
     private enum Phase {
@@ -80,16 +78,6 @@ public final class PartitionFetchCursor implements AutoCloseable {
         /** The source prepares the batches at the offset, or the disk reads them. */
         PREPARING,
         ENDED
-    }
-
-    /**
-     * Whole batches in order. The first one may begin before the cursor's offset.
-     *
-     * @param slices valid as long as the loan that they were read with; their bytes must not be changed
-     * @param aborted for a reader of committed records, those among the slices that it must skip
-     */
-    public record Batches(List<ByteBuffer> slices, int sizeBytes, AbortedBatches aborted) {
-        static final Batches NONE = new Batches(List.of(), 0, AbortedBatches.NONE);
     }
 
     PartitionFetchCursor(
@@ -158,17 +146,15 @@ public final class PartitionFetchCursor implements AutoCloseable {
     }
 
     /**
-     * Reads within the bounds of the last poll, and advances. Returns no batch if the read is refused, has to wait, or
-     * is too large.
+     * Reads within the bounds of the last poll, and advances.
      *
      * @param bytesMax the limit for all batches together, which only the first may exceed
      * @param hardBytesMax the limit that even the first batch must not exceed
      */
-    public Batches read(int bytesMax, int hardBytesMax, FetchBufferPool.Loan loan) {
+    public FetchReadResult read(int bytesMax, int hardBytesMax, FetchBufferPool.Loan loan) {
         SegmentReadCache.Loan memory = loan.ofCache;
         LogReadSizeLimit size = new LogReadSizeLimit(bytesMax, hardBytesMax);
         aborted = AbortedBatches.NONE;
-        wasBatchTooLarge = false;
         try {
             LogReadResult read = style == FetchStartPosition.Style.STREAM
                     ? readSegment(offset, size, memory)
@@ -176,40 +162,45 @@ public final class PartitionFetchCursor implements AutoCloseable {
             if (isAtFollower && (read instanceof LogReadResult.OutOfRange || !isStillServed(partition.view()))) {
                 // The leader may still have the offset. Also, a new leader may have caused a truncation since the poll.
                 sendToLeader();
-                return Batches.NONE;
+                return state();
             }
-            switch (read) {
-                case LogReadResult.Batches batches -> {
-                    wasBatchTooLarge = batches.sizeBytes() > hardBytesMax
-                            || (batches.sizeBytes() == 0
-                                    && batches.nextOffset() == offset
-                                    && offset < limit()
-                                    && phase == Phase.READING
-                                    && !isWaitingForDisk());
-                    if (batches.sizeBytes() <= hardBytesMax) {
-                        offset = batches.nextOffset();
-                        return new Batches(batches.slices(), batches.sizeBytes(), aborted);
-                    }
+            return switch (read) {
+                case LogReadResult.Batches batches -> advance(batches, hardBytesMax);
+                case LogReadResult.OutOfRange outside -> {
+                    // Retention has overtaken the reader.
+                    refuseBelow(outside.logStartOffset());
+                    yield state();
                 }
-                // Retention has overtaken the reader.
-                case LogReadResult.OutOfRange outside -> refuseBelow(outside.logStartOffset());
-            }
+            };
         } catch (IOException failed) {
-            partition.readFailed(failed);
-            if (isAtFollower) {
-                sendToLeader();
-            } else {
-                Failure failure = LogReadFailures.of(partition.topicPartition(), failed);
-                outcomes.refused(FetchOutcomeReporter.reading(offset), failure);
-                refuse(new FetchDecision.Refused(failure, Optional.empty(), -1, -1, -1, -1));
-            }
+            readFailed(failed);
+            return state();
         }
-        return Batches.NONE;
     }
 
-    /** Returns true if the last {@link #read} has left out its first batch, because that exceeds the hard limit. */
-    public boolean wasBatchTooLarge() {
-        return wasBatchTooLarge;
+    /** Moves the cursor behind the batches that were read, unless they exceed the hard limit. */
+    private FetchReadResult advance(LogReadResult.Batches batches, int hardBytesMax) {
+        if (batches.sizeBytes() > hardBytesMax) {
+            return FetchReadResult.TooLarge.INSTANCE;
+        }
+        if (batches.sizeBytes() == 0 && batches.nextOffset() == offset) {
+            // If there are records and nothing to wait for, the source has left out a batch because of the limit.
+            boolean isLeftOut = isBehind() && phase == Phase.READING && !disk.isWaiting();
+            return isLeftOut ? FetchReadResult.TooLarge.INSTANCE : state();
+        }
+        offset = batches.nextOffset();
+        return new FetchReadResult.Batches(batches.slices(), batches.sizeBytes(), aborted);
+    }
+
+    private void readFailed(IOException failed) {
+        partition.readFailed(failed);
+        if (isAtFollower) {
+            sendToLeader();
+        } else {
+            Failure failure = LogReadFailures.of(partition.topicPartition(), failed);
+            outcomes.refused(FetchOutcomeReporter.reading(offset), failure);
+            refuse(new FetchDecision.Refused(failure, Optional.empty(), -1, -1, -1, -1));
+        }
     }
 
     private LogReadResult readSegment(long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
@@ -293,14 +284,6 @@ public final class PartitionFetchCursor implements AutoCloseable {
         wake.run();
     }
 
-    /**
-     * Returns true while the disk reads for this cursor. A reader of several partitions reads no other one meanwhile, so
-     * that its limits still hold for the result. It is woken when the read ends, or when the disk does not answer.
-     */
-    public boolean isWaitingForDisk() {
-        return disk.isWaiting();
-    }
-
     /** Returns true if the disk has ended a read, whose batches take memory until {@link #read} or {@link #dropDiskRead}. */
     public boolean hasDiskResult() {
         return disk.hasResult();
@@ -348,22 +331,24 @@ public final class PartitionFetchCursor implements AutoCloseable {
             phase = Phase.READING;
         } else {
             Throwable cause = FutureErrors.unwrap(failure);
-            isAtLostObject = source.isLoss(cause);
-            refuse(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, name() + ": " + cause.getMessage());
+            FetchDecision.Refused why = new FetchDecision.Refused(
+                    ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
+                    name() + ": " + cause.getMessage(),
+                    Optional.empty(),
+                    -1,
+                    -1,
+                    -1,
+                    -1);
+            closeAs(new FetchCursorState.Refused(why, source.isLoss(cause)));
         }
     }
 
-    /**
-     * Returns true if reading was refused because the cursor's next records are missing from remote storage, or damaged
-     * there.
-     */
-    public boolean isAtLostObject() {
-        return isAtLostObject;
-    }
-
-    /** Why nothing more can be read. */
-    public Optional<FetchDecision.Refused> refusal() {
-        return refusal;
+    /** Returns whether the cursor is refused, waits for the disk, or neither. */
+    public FetchCursorState state() {
+        if (refused != null) {
+            return refused;
+        }
+        return disk.isWaiting() ? FetchCursorState.WaitingForDisk.INSTANCE : FetchCursorState.Clear.INSTANCE;
     }
 
     /** The end of the last epoch that the log shares with a request's client, if that has read what the log lacks. */
@@ -500,10 +485,15 @@ public final class PartitionFetchCursor implements AutoCloseable {
     }
 
     void refuse(FetchDecision.Refused why) {
+        closeAs(new FetchCursorState.Refused(why, false));
+    }
+
+    private void closeAs(FetchCursorState.Refused state) {
         if (phase == Phase.JUDGING && outcomes != null) {
-            outcomes.refused(FetchOutcomeReporter.validation(offset), why.failure());
+            outcomes.refused(
+                    FetchOutcomeReporter.validation(offset), state.why().failure());
         }
-        refusal = Optional.of(why);
+        refused = state;
         close();
     }
 }

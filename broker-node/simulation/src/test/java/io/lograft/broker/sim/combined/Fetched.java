@@ -4,6 +4,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
@@ -54,7 +55,7 @@ record Fetched(
                 return;
             }
             List<SeenRecord> records = cursor.poll() ? read() : List.of();
-            if (nextOffset > start.offset() || cursor.refusal().isPresent() || !cursor.isBehind()) {
+            if (nextOffset > start.offset() || cursor.state().refusal().isPresent() || !cursor.isBehind()) {
                 cursor.close();
                 answer.complete(new Fetched(
                         records,
@@ -62,13 +63,14 @@ record Fetched(
                         lastEpoch,
                         cursor.lastStableOffset(),
                         cursor.highWatermark(),
-                        cursor.refusal()));
+                        cursor.state().refusal()));
             }
         }
 
         private List<SeenRecord> read() {
             try (FetchBufferPool.Loan loan = FetchBufferPool.unpooled().loan()) {
-                PartitionFetchCursor.Batches batches = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
+                FetchReadResult.Batches batches =
+                        cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan).batchesOrNone();
                 List<SeenRecord> records = SeenRecord.in(batches.slices(), header -> {
                     nextOffset = header.nextOffset();
                     lastEpoch = header.leaderEpoch();

@@ -2,6 +2,7 @@ package io.lograft.broker.sim.damage;
 
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.FetchReadResult;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -76,7 +77,7 @@ final class CheckedReader {
             if (cursor.poll()) {
                 read();
             }
-            cursor.refusal().ifPresent(this::refused);
+            cursor.state().refusal().ifPresent(this::refused);
         }
     }
 
@@ -88,7 +89,8 @@ final class CheckedReader {
     private void read() {
         broker.observeCommits();
         try (FetchBufferPool.Loan loan = FetchBufferPool.unpooled().loan()) {
-            PartitionFetchCursor.Batches read = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
+            FetchReadResult.Batches read =
+                    cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan).batchesOrNone();
             if (position < deletedBelowAtFetch && !read.slices().isEmpty()) {
                 throw Invariant.DELETED_STAYS_DELETED.broken(
                         broker + " serves offset " + position + " after a deletion below " + deletedBelowAtFetch);
