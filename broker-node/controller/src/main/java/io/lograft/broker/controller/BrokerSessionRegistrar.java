@@ -75,7 +75,8 @@ final class BrokerSessionRegistrar {
         boolean isSameProcess =
                 known.filter(broker -> broker.incarnation().equals(incarnation)).isPresent();
         if (isSameProcess) {
-            runtime.openAgain(peer, known.get().ref(), request.getBrokerEpoch() != 0, request.getKnownIndex());
+            runtime.sessions()
+                    .openAgain(peer, known.get().ref(), request.getBrokerEpoch() != 0, request.getKnownIndex());
             return;
         }
         if (request.getBrokerEpoch() != 0) {
@@ -87,7 +88,7 @@ final class BrokerSessionRegistrar {
                                     .orElse(""));
             return;
         }
-        if (runtime.holder(id) == BrokerLivenessTracker.Holder.NONE) {
+        if (runtime.liveness().holder(id) == BrokerLivenessTracker.Holder.NONE) {
             submit(pending, false);
         } else {
             BrokerImage holder = known.orElseThrow();
@@ -102,7 +103,8 @@ final class BrokerSessionRegistrar {
                         .equals(holder.incarnation());
         // A holder whose stream is open and that is merely slow to answer is alive; only another process in its place
         // shows that it is gone. Without a stream, silence does, too.
-        boolean isAlive = response.isPresent() || runtime.holder(holder.id()) == BrokerLivenessTracker.Holder.LIVE;
+        boolean isAlive =
+                response.isPresent() || runtime.liveness().holder(holder.id()) == BrokerLivenessTracker.Holder.LIVE;
         if (isAlive && !isOther) {
             pending.peer()
                     .close(
@@ -131,7 +133,7 @@ final class BrokerSessionRegistrar {
     private void onReply(SessionStreamToBroker peer, SessionRequest.Register request, MetadataCommandReply reply) {
         if (reply.result() instanceof MetadataCommandReply.Registered registered) {
             BrokerRef ref = new BrokerRef(new BrokerId(request.getBrokerId()), registered.brokerEpoch());
-            runtime.openNew(peer, ref);
+            runtime.sessions().openNew(peer, ref);
         } else {
             peer.close(reply.error(), reply.message());
         }

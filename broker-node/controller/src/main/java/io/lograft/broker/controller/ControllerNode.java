@@ -74,8 +74,8 @@ public final class ControllerNode implements AutoCloseable {
         UnreadHeartbeatBarrier heartbeats =
                 new UnreadHeartbeatBarrier(loop, check -> transport.afterSocketsAreRead(() -> loop.execute(check)));
         this.runtime = new ControllerRuntime(self, loop, settings, probe, heartbeats, this::submit);
-        this.announcer = new VoterStatusAnnouncer(loop, runtime::broadcast);
-        runtime.greetWith(announcer::greeting);
+        this.announcer = new VoterStatusAnnouncer(loop, runtime.sessions()::broadcast);
+        runtime.sessions().greetWith(announcer::greeting);
         BrokerSessionRegistrar registrations = new BrokerSessionRegistrar(runtime, loop, probe, this::submit);
         this.status = new LocalVoterStatus(self, this::quorum);
         this.voter = new LocalVoter(
@@ -125,7 +125,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** Brokers whose clocks are wrong, with the milliseconds that they are ahead; only the controller knows of any. */
     public NavigableMap<BrokerId, Long> wrongClocks() {
-        return runtime.wrongClocks();
+        return runtime.clocks().wrongClocks();
     }
 
     /** Returns the brokers that contradict the metadata; only the controller knows of any. */

@@ -86,7 +86,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
         private Session(ServerCallStreamObserver<SessionResponse> observer) {
             peer = new SessionStreamToBroker(observer);
-            observer.setOnCancelHandler(() -> loop.execute(() -> runtime.streamBroke(peer)));
+            observer.setOnCancelHandler(
+                    () -> loop.execute(() -> runtime.sessions().streamBroke(peer)));
         }
 
         @Override
@@ -112,35 +113,16 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                 if (request.hasRegister()) {
                     registrations.register(peer, request.getRegister());
                 } else {
-                    runtime.messageReceived(peer);
-                    dispatch(request);
+                    runtime.requests().handle(peer, request);
                 }
             } catch (UnknownMetadataFormatException | ClassCastException | IllegalArgumentException malformed) {
                 peer.close(ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             }
         }
 
-        private void dispatch(SessionRequest request) {
-            switch (request.getMessageCase()) {
-                case HEARTBEAT -> {
-                    runtime.heartbeat(peer, request.getHeartbeat().getWallMs());
-                    runtime.health().report(peer.ref(), request.getHeartbeat().getVitals());
-                    runtime.conflicts().heartbeat(peer.ref().id(), request.getHeartbeat());
-                }
-                case ISR_PROPOSALS ->
-                    runtime.propose(peer, (MetadataCommand.AlterIsr) decode(request.getIsrProposals()));
-                case UNFENCE -> runtime.unfence(peer, (MetadataCommand.UnfenceBroker) decode(request.getUnfence()));
-                case DRAIN -> runtime.drain(peer);
-                case HAND_OVER ->
-                    runtime.requestLeadershipTransfer(
-                            peer, (MetadataCommand.HandOverLeadership) decode(request.getHandOver()));
-                case REGISTER, MESSAGE_NOT_SET -> {}
-            }
-        }
-
         @Override
         public void onError(Throwable failure) {
-            loop.execute(() -> runtime.streamBroke(peer));
+            loop.execute(() -> runtime.sessions().streamBroke(peer));
         }
 
         @Override
@@ -148,13 +130,9 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             loop.execute(() -> {
                 // The order matters: the second call marks the stream as closed, after which no status is sent.
                 peer.close(ErrorCode.UNAVAILABLE, "the broker ended the session");
-                runtime.streamBroke(peer);
+                runtime.sessions().streamBroke(peer);
             });
         }
-    }
-
-    private static MetadataCommand decode(ByteString bytes) {
-        return MetadataCommandCodec.fromBytes(bytes.toByteArray());
     }
 
     @Override
@@ -165,7 +143,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         }
         MetadataCommand command;
         try {
-            command = decode(request.getCommand());
+            command = MetadataCommandCodec.fromBytes(request.getCommand().toByteArray());
         } catch (UnknownMetadataFormatException unknown) {
             GrpcUnaryResponder.refuse(response, ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage());
             return;

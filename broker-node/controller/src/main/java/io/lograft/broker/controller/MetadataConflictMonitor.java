@@ -61,7 +61,7 @@ final class MetadataConflictMonitor {
         Optional<MetadataCommand> change = tracker.next(
                 controller.image(),
                 controller.voters(),
-                controller.knownVersions().keySet());
+                controller.sessions().knownVersions().keySet());
         publish(tracker.conflicts());
         change.filter(due -> !isSubmitting).ifPresent(this::submit);
         if (change.isEmpty() && !hasResigned && tracker.isOutvoted(controller.voters())) {

@@ -42,8 +42,12 @@ final class MetadataVersionUpgrader {
             return;
         }
         Optional<String> reason = MetadataUpgradeChecker.reasonToWait(
-                        MetadataVersion.LATEST, controller.image(), controller.voters(), controller.knownVersions())
+                        MetadataVersion.LATEST,
+                        controller.image(),
+                        controller.voters(),
+                        controller.sessions().knownVersions())
                 .or(() -> controller
+                        .sessions()
                         .versionHolder()
                         .map(broker -> "broker " + broker + " has " + QuorumSettingTable.UPGRADE_AUTO.key()
                                 + "=false. When you no longer need to roll back, run: lograft metadata upgrade"));
@@ -81,6 +85,9 @@ final class MetadataVersionUpgrader {
 
     private Optional<String> blockedReason(int version) {
         return MetadataUpgradeChecker.blockedReason(
-                version, controller.image(), controller.voters(), controller.knownVersions());
+                version,
+                controller.image(),
+                controller.voters(),
+                controller.sessions().knownVersions());
     }
 }

@@ -82,14 +82,16 @@ final class ControllerSessionsTest {
 
     private Broker register() {
         Broker stream = new Broker();
-        loop.loop().execute(() -> runtime.openNew(new SessionStreamToBroker(stream), broker));
+        loop.loop().execute(() -> runtime.sessions().openNew(new SessionStreamToBroker(stream), broker));
         loop.settle();
         return stream;
     }
 
     private Broker resume(long knownIndex) {
         Broker stream = new Broker();
-        loop.loop().execute(() -> runtime.openAgain(new SessionStreamToBroker(stream), broker, true, knownIndex));
+        loop.loop()
+                .execute(() ->
+                        runtime.sessions().openAgain(new SessionStreamToBroker(stream), broker, true, knownIndex));
         loop.settle();
         return stream;
     }
