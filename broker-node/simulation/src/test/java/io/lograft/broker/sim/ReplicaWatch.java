@@ -67,7 +67,7 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
         boolean isIdle =
                 !core.isLeader() && !core.isFollower() && core.failure().isEmpty();
         if (event instanceof ReplicaEvent.MetadataChanged changed
-                && runtime.remote().awaits(changed.configuration().leaderEpoch())) {
+                && runtime.remote().catchUp().awaits(changed.configuration().leaderEpoch())) {
             process.machine().storage().dropped(partition());
         }
         if (!isIdle || !process.isAlive() || event instanceof ReplicaEvent.StorageFailed) {

@@ -215,7 +215,7 @@ final class SimMutant {
             producersSeen.clear();
         }
         if (mutation == Mutation.UNCLEAN_LEADER_IGNORES_THE_BUCKET
-                && replica.runtime().remote().awaits(configuration.leaderEpoch())) {
+                && replica.runtime().remote().catchUp().awaits(configuration.leaderEpoch())) {
             return new ReplicaEvent.MetadataChanged(ledBySelf(configuration));
         }
         return mutation == Mutation.MINIMUM_IGNORED

@@ -45,6 +45,7 @@ public record RestorePointQueryHandler(
             query.saved()
                     .ifPresent(needs -> replicas.find(query.partition())
                             .ifPresent(replica -> replica.remote()
+                                    .uploads()
                                     .restorePointSaved(
                                             query.leaderEpoch(),
                                             new RestorePointNeeds(needs.startOffset(), needs.unreadFrom()))));

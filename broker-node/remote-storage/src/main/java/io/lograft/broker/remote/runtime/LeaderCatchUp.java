@@ -13,7 +13,7 @@ import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
+import io.lograft.broker.replica.runtime.LeaderCatchUpGate;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ final class LeaderCatchUp {
     }
 
     /** Starts an attempt, unless one is running or has just ended. */
-    void begin(ReplicaRemoteStorage replica) {
+    void begin(LeaderCatchUpGate replica) {
         RemoteExtent extent = pointer().extent();
         if (context.loop().clock().nowMs() < beginAtMs || !extent.hasRecords()) {
             return;
@@ -68,7 +68,7 @@ final class LeaderCatchUp {
         });
     }
 
-    private void catchUp(ReplicaRemoteStorage replica) {
+    private void catchUp(LeaderCatchUpGate replica) {
         MetadataRecord.RemoteLogRecord pointer = pointer();
         // The attempt may have waited for its turn.
         if (!pointer.extent().hasRecords() || !replica.awaits(partition.leaderEpoch())) {
@@ -87,14 +87,14 @@ final class LeaderCatchUp {
         return context.image().get().remote().log(partition.id());
     }
 
-    private void startAtEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+    private void startAtEnd(LeaderCatchUpGate replica, RemoteManifest manifest) {
         List<ProducerStates.Entry> producers =
                 await(context.downloads().producers(manifest.entries().getLast()));
         requireAccepted(
                 replica.startAt(partition.leaderEpoch(), manifest.extent().endOffset(), producers));
     }
 
-    private void refill(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+    private void refill(LeaderCatchUpGate replica, RemoteManifest manifest) {
         RemoteObjectDownloader downloads = context.downloads();
         // A backup follows a deletion of records only after a moment.
         long start = Math.max(manifest.extent().startOffset(), replica.localStartOffset());
@@ -131,7 +131,7 @@ final class LeaderCatchUp {
                 0);
     }
 
-    private void endTransactions(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+    private void endTransactions(LeaderCatchUpGate replica, RemoteManifest manifest) {
         List<PartitionProducerStatus> open = await(replica.unendedTransactions(partition.leaderEpoch()));
         if (open.isEmpty()) {
             return;

@@ -117,13 +117,13 @@ final class RemoteLogRuntime {
         if (isStopped || isSnapshotPending || replica.isEmpty()) {
             return;
         }
-        if (replica.get().awaits(partition.leaderEpoch())) {
-            catchUp.begin(replica.get());
+        if (replica.get().catchUp().awaits(partition.leaderEpoch())) {
+            catchUp.begin(replica.get().catchUp());
             return;
         }
         isSnapshotPending = true;
         isSnapshotOutdated = false;
-        context.when(replica.get().describeLog(partition.leaderEpoch()), (log, failure) -> {
+        context.when(replica.get().uploads().describeLog(partition.leaderEpoch()), (log, failure) -> {
             isSnapshotPending = false;
             if (isSnapshotOutdated) {
                 tick();

@@ -285,7 +285,7 @@ public final class ReplicaRuntime {
     public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
         return context.loop().tryExecute(() -> {
             if (isStopped || retention.deletes()) {
-                remote.delete(beforeOffset, timeoutMs, callback);
+                remote.deletions().delete(beforeOffset, timeoutMs, callback);
             } else {
                 callback.accept(
                         PendingProduceAndDeleteTracker.refusedDeletion(
@@ -298,7 +298,7 @@ public final class ReplicaRuntime {
 
     /** Has a leader drop the committed records below an offset, also from remote storage. Any thread. */
     public void advanceStart(long offset) {
-        context.loop().execute(() -> remote.advanceStart(offset));
+        context.loop().execute(() -> remote.deletions().advanceStart(offset));
     }
 
     /** Sets the hold that retention checks before it deletes. Any thread. */

@@ -100,9 +100,9 @@ enum CombinedMistake {
                 var unused =
                         session.submit(new MetadataCommand.ConfirmTail(session.registration(), epoch, replica.id()));
             } else if (this == UPLOADED_OUTCOMES_IGNORED
-                    && replica.remote().awaits(epoch)
-                    && !replica.remote().lacksUploads()) {
-                var unused = replica.remote().endTransactions(epoch, List.of());
+                    && replica.remote().catchUp().awaits(epoch)
+                    && !replica.remote().catchUp().lacksUploads()) {
+                var unused = replica.remote().catchUp().endTransactions(epoch, List.of());
             }
         }
         world.after(LOOK_MS, () -> watchReplicas(world, process));
