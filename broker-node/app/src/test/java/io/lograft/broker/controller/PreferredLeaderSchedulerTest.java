@@ -2,10 +2,10 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.IsrProposalFixture;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.broker.app.services.IsrProposalFixture;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.BrokerImage;

@@ -8,6 +8,7 @@ import static io.lograft.broker.balance.SimulatedCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.broker.balance.BalanceSettings.Mode;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;

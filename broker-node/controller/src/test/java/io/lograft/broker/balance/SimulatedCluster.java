@@ -3,6 +3,8 @@ package io.lograft.broker.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.IsrProposalFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.balance.BalanceSettings.Mode;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;

@@ -2,7 +2,7 @@ package io.lograft.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.balance.MetadataRecordFixture;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;

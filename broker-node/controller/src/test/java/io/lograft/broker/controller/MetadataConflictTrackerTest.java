@@ -3,7 +3,7 @@ package io.lograft.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
-import io.lograft.broker.balance.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;

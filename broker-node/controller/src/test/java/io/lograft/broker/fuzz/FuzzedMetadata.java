@@ -1,7 +1,7 @@
 package io.lograft.broker.fuzz;
 
 import io.lograft.broker.Founding;
-import io.lograft.broker.balance.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;

@@ -3,7 +3,7 @@ package io.lograft.broker.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
-import io.lograft.broker.balance.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.health.BrokerHealthSample.OfCommits;
 import io.lograft.broker.health.BrokerHealthSample.OfDisk;
 import io.lograft.broker.health.BrokerHealthSample.OfLinks;

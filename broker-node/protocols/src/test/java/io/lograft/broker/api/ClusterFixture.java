@@ -1,6 +1,7 @@
 package io.lograft.broker.api;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.BrokerAddress;

@@ -6,7 +6,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.Founding;
-import io.lograft.broker.api.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.service.EffectiveSettingResolver;

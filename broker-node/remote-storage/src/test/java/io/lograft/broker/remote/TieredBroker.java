@@ -3,6 +3,7 @@ package io.lograft.broker.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.Clock;

@@ -3,6 +3,7 @@ package io.lograft.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.broker.cluster.LostReplicaFinder.LogState;
 import io.lograft.broker.cluster.LostReplicaFinder.StartupState;
 import io.lograft.broker.cluster.LostReplicaFinder.UnflushedLoss;

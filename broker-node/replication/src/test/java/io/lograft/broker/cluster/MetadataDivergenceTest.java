@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;

@@ -3,6 +3,7 @@ package io.lograft.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;

@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
-import io.lograft.broker.cluster.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;

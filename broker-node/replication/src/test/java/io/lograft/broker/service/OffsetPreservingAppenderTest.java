@@ -2,9 +2,7 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchRewriter;
@@ -16,12 +14,13 @@ import org.junit.jupiter.api.Test;
 
 class OffsetPreservingAppenderTest {
     private final FuzzedBroker broker = new FuzzedBroker();
-    private final OffsetPreservingAppender appends = new OffsetPreservingAppender(environment(
-            broker.registry(),
-            partition -> {
-                throw new AssertionError(partition + " is led here");
-            },
-            broker.loops()));
+    private final OffsetPreservingAppender appends =
+            new OffsetPreservingAppender(ProduceBatchDispatcherFixture.environment(
+                    broker.registry(),
+                    partition -> {
+                        throw new AssertionError(partition + " is led here");
+                    },
+                    broker.loops()));
     private final List<OffsetPreservingAppender.Outcome> outcomes = new ArrayList<>();
 
     @AfterEach
@@ -64,13 +63,5 @@ class OffsetPreservingAppenderTest {
         partition.queries().endOfEpoch(FuzzedBroker.LEADER_EPOCH, ends::add);
         broker.settle();
         return ends.getFirst();
-    }
-
-    /** Creates the environment of a broker on which no topic has schema validation. */
-    private static ProduceBatchDispatcher.Environment environment(
-            LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
-        return new ProduceBatchDispatcher.Environment(partitions, leaderLookup, codecs, () -> {
-            throw new IllegalStateException("this broker has no schema registry");
-        });
     }
 }

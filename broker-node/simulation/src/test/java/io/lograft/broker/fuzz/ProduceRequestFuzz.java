@@ -7,6 +7,7 @@ import io.lograft.broker.api.produce.ProduceBacklogLimiter;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.budget.HeapBudget;
 import io.lograft.broker.budget.MemoryPlan;
+import io.lograft.broker.service.ProduceBatchDispatcherFixture;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;

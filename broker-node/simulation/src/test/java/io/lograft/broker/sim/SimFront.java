@@ -1,7 +1,6 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.app.member.MetadataImageLookup;
-import io.lograft.broker.fuzz.ProduceBatchDispatcherFixture;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
@@ -16,6 +15,7 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.service.ProduceBatchDispatcherFixture;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.FetchBatchSource;

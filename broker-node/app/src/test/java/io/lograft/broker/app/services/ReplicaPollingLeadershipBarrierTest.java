@@ -2,6 +2,7 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.IsrProposalFixture;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.metadata.command.BrokerRef;

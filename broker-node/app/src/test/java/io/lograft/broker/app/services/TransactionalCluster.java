@@ -54,6 +54,7 @@ import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.service.ProduceBatchDispatcherFixture;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.FetchBatchSource;
@@ -215,7 +216,8 @@ final class TransactionalCluster implements Clock {
                         registry,
                         () -> CompletableFuture.completedFuture(++lastProducerId),
                         metadata::image),
-                new ProduceBatchDispatcher(environment(registry, none, loops), 0, () -> {}),
+                new ProduceBatchDispatcher(
+                        ProduceBatchDispatcherFixture.environment(registry, none, loops), 0, () -> {}),
                 queues(self, registry));
     }
 
@@ -235,7 +237,7 @@ final class TransactionalCluster implements Clock {
                                 queue -> CompletableFuture.completedFuture(queueAbsence)),
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new BrokerQueueService.Local(
-                        environment(registry, facts, loops),
+                        ProduceBatchDispatcherFixture.environment(registry, facts, loops),
                         new PartitionFetchCursorFactory(
                                 registry,
                                 facts,
@@ -501,14 +503,6 @@ final class TransactionalCluster implements Clock {
                 server.onHalfClose();
             }
         }
-    }
-
-    /** Creates the environment of a broker on which no topic has schema validation. */
-    private static ProduceBatchDispatcher.Environment environment(
-            LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
-        return new ProduceBatchDispatcher.Environment(partitions, leaderLookup, codecs, () -> {
-            throw new IllegalStateException("this broker has no schema registry");
-        });
     }
 
     /** Creates a specification without remote storage. */

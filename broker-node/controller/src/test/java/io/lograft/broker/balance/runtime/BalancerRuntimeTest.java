@@ -3,11 +3,11 @@ package io.lograft.broker.balance.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
 import io.lograft.broker.balance.BrokerLoadReport;
-import io.lograft.broker.balance.MetadataCommandFixture;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;

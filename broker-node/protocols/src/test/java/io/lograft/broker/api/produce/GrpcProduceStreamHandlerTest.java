@@ -11,6 +11,7 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.service.ProduceBatchDispatcherFixture;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Acks;

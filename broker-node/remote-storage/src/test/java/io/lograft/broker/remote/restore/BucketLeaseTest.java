@@ -3,9 +3,9 @@ package io.lograft.broker.remote.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.remote.MetadataRecordFixture;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.store.AsyncObjectStore;

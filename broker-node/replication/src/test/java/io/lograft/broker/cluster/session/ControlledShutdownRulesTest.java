@@ -2,7 +2,7 @@ package io.lograft.broker.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.cluster.MetadataRecordFixture;
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;

@@ -2,7 +2,7 @@ package io.lograft.broker.service.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.cluster.MetadataCommandFixture;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.MetadataCommandSubmitter;

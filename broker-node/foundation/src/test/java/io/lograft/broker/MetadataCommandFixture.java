@@ -1,4 +1,4 @@
-package io.lograft.broker.api;
+package io.lograft.broker;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.DirectoryId;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app.services;
+package io.lograft.broker;
 
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.EpochGap;

@@ -1,9 +1,7 @@
-package io.lograft.broker.fuzz;
+package io.lograft.broker.service;
 
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
-import io.lograft.broker.service.PartitionLeaderLookup;
-import io.lograft.broker.service.ProduceBatchDispatcher;
 
 /** Creates values of {@code ProduceBatchDispatcher} for tests, with defaults for the parts that a test does not care about. */
 public final class ProduceBatchDispatcherFixture {
