@@ -2,10 +2,10 @@ package io.lograft.broker.access;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
@@ -65,7 +65,8 @@ public final class TestAccess implements Clock {
 
     /** Gives the cluster a live broker. */
     public void startBroker(BrokerId id) {
-        decide(registerBroker(id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        decide(MetadataCommandFixture.registerBroker(
+                id, new UUID(0, id.value()), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         decide(new MetadataCommand.UnfenceBroker(image.brokers().get(id).ref(), List.of()));
     }
 
@@ -99,16 +100,5 @@ public final class TestAccess implements Clock {
     @Override
     public long wallMs() {
         return System.currentTimeMillis() + passedMs;
-    }
-
-    /** Registers a broker whose configured directories are all usable. */
-    private static MetadataCommand.RegisterBroker registerBroker(
-            BrokerId id,
-            UUID incarnation,
-            String clusterId,
-            BrokerAddress address,
-            List<DirectoryId> directories,
-            boolean replaceLive) {
-        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

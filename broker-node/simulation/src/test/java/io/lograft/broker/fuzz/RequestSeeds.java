@@ -2,18 +2,16 @@ package io.lograft.broker.fuzz;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.lograft.broker.IsrProposalFixture;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.EpochGap;
 import io.lograft.metadata.command.HandOverRequest;
-import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
-import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.Acks;
@@ -478,8 +476,8 @@ final class RequestSeeds {
                 .setUnfence(command(new MetadataCommand.UnfenceBroker(ref, List.of())))
                 .build();
         SessionRequest proposal = SessionRequest.newBuilder()
-                .setIsrProposals(
-                        command(new MetadataCommand.AlterIsr(List.of(proposal(orders, ref, 1, 1, List.of(ref))))))
+                .setIsrProposals(command(new MetadataCommand.AlterIsr(
+                        List.of(IsrProposalFixture.proposal(orders, ref, 1, 1, List.of(ref))))))
                 .build();
         SessionRequest handOver = SessionRequest.newBuilder()
                 .setHandOver(
@@ -534,7 +532,9 @@ final class RequestSeeds {
         commands.put(
                 "alter",
                 new MetadataCommand.AlterTopic("orders", configs, new TreeSet<>(Set.of("segment.bytes")), false));
-        commands.put("isr", new MetadataCommand.AlterIsr(List.of(proposal(orders, ref, 1, 1, List.of(ref)))));
+        commands.put(
+                "isr",
+                new MetadataCommand.AlterIsr(List.of(IsrProposalFixture.proposal(orders, ref, 1, 1, List.of(ref)))));
         commands.put("report", new MetadataCommand.ReportDirectories(ref, List.of(directory), List.of(directory)));
         commands.put(
                 "assign",
@@ -778,12 +778,5 @@ final class RequestSeeds {
             input.writeBytes(call);
         }
         return input.toByteArray();
-    }
-
-    /** Creates a proposal for a partition whose members fsync every record before it is committed. */
-    private static IsrProposal proposal(
-            PartitionId partition, BrokerRef leader, int leaderEpoch, int partitionEpoch, List<BrokerRef> members) {
-        return new IsrProposal(
-                partition, leader, leaderEpoch, partitionEpoch, members, FlushMode.COMMIT, EpochGap.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
@@ -60,7 +61,8 @@ final class RunTimeLimitsTest {
         for (int id = 1; id <= 2; id++) {
             UUID own = new UUID(7, id);
             BrokerAddress address = new BrokerAddress("localhost", 7400 + id, "");
-            submit(registerBroker(new BrokerId(id), own, "test", address, List.of(new DirectoryId(own)), true));
+            submit(MetadataCommandFixture.registerBroker(
+                    new BrokerId(id), own, "test", address, List.of(new DirectoryId(own)), true));
         }
     }
 
@@ -225,16 +227,5 @@ final class RunTimeLimitsTest {
         MetadataCommandResult result = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         image = image.apply(image.index() + 1, result.records());
         return result.reply();
-    }
-
-    /** Registers a broker whose configured directories are all usable. */
-    private static MetadataCommand.RegisterBroker registerBroker(
-            BrokerId id,
-            UUID incarnation,
-            String clusterId,
-            BrokerAddress address,
-            List<DirectoryId> directories,
-            boolean replaceLive) {
-        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

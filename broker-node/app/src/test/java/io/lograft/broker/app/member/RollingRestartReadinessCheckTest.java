@@ -2,10 +2,10 @@ package io.lograft.broker.app.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.MetadataRecordFixture;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
@@ -76,7 +76,7 @@ class RollingRestartReadinessCheckTest {
                 .map(BrokerId::new)
                 .toList();
         List<MetadataRecord> records = new ArrayList<>();
-        all.forEach(id -> records.add(broker(
+        all.forEach(id -> records.add(MetadataRecordFixture.broker(
                 id,
                 1,
                 new UUID(1, 1),
@@ -130,28 +130,5 @@ class RollingRestartReadinessCheckTest {
         MetadataRecord topic =
                 MetadataRecord.TopicRecord.neverRestored(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
         return ClusterImage.empty().apply(10, List.of(topic, partition));
-    }
-
-    /** Creates a registration without Kafka listeners or healing state. */
-    private static MetadataRecord.BrokerRecord broker(
-            BrokerId id,
-            long epoch,
-            UUID incarnation,
-            BrokerAddress address,
-            BrokerDirectories directories,
-            boolean fenced,
-            boolean draining,
-            long lastUnfencedEpoch) {
-        return new MetadataRecord.BrokerRecord(
-                id,
-                epoch,
-                incarnation,
-                address,
-                directories,
-                fenced,
-                draining,
-                lastUnfencedEpoch,
-                List.of(),
-                HealingState.NONE);
     }
 }

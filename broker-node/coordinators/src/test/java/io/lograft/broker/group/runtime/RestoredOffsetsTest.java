@@ -3,6 +3,7 @@ package io.lograft.broker.group.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
@@ -14,7 +15,6 @@ import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -62,7 +62,8 @@ final class RestoredOffsetsTest {
     void createATieredTopic() throws IOException {
         BrokerId self = new BrokerId(1);
         Founding.commands("cluster").forEach(this::submit);
-        submit(registerBroker(self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        submit(MetadataCommandFixture.registerBroker(
+                self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(
                 new BrokerRef(self, image.brokers().get(self).epoch()), List.of()));
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
@@ -348,16 +349,5 @@ final class RestoredOffsetsTest {
         failOver();
 
         assertThat(offset()).isEqualTo(50);
-    }
-
-    /** Registers a broker whose configured directories are all usable. */
-    private static MetadataCommand.RegisterBroker registerBroker(
-            BrokerId id,
-            UUID incarnation,
-            String clusterId,
-            BrokerAddress address,
-            List<DirectoryId> directories,
-            boolean replaceLive) {
-        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }

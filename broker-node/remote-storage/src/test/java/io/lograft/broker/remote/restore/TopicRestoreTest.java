@@ -6,13 +6,13 @@ import static io.lograft.broker.remote.restore.RestoreRig.upload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
@@ -76,7 +76,7 @@ final class TopicRestoreTest {
     void itWaitsWhileItWouldGetTooFewReplicas() {
         DeletedTopicRecord deleted = broker.image().remote().deletedTopics().get(ORDERS.topic());
         TopicRecord topic = deleted.topic();
-        broker.submit(registerBroker(
+        broker.submit(MetadataCommandFixture.registerBroker(
                 new BrokerId(2), new UUID(0, 2), "", new BrokerAddress("host-2", 7400, ""), List.of(), true));
         broker.apply(List.of(new DeletedTopicRecord(
                 new TopicRecord(
@@ -224,16 +224,5 @@ final class TopicRestoreTest {
 
         assertThat(report.resultNow().getNotesList()).anyMatch(note -> note.contains("does not answer"));
         assertThat(report.resultNow().getIsComplete()).isFalse();
-    }
-
-    /** Registers a broker whose configured directories are all usable. */
-    private static MetadataCommand.RegisterBroker registerBroker(
-            BrokerId id,
-            UUID incarnation,
-            String clusterId,
-            BrokerAddress address,
-            List<DirectoryId> directories,
-            boolean replaceLive) {
-        return new MetadataCommand.RegisterBroker(id, incarnation, clusterId, address, directories, true, replaceLive);
     }
 }
