@@ -74,7 +74,11 @@ final class LogArchitectureTest {
             .resideInAPackage("io.lograft.broker.log.buffer")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("io.lograft.broker.log.buffer", "io.lograft.broker.log.io", "java..");
+            .resideInAnyPackage(
+                    "io.lograft.broker.log.buffer",
+                    "io.lograft.broker.log.io",
+                    "io.lograft.broker.invariant",
+                    "java..");
 
     @ArchTest
     static final ArchRule THE_JOURNAL_KNOWS_NO_LOG = classes()

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.buffer;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileReservation;
 import io.lograft.broker.log.io.LogFile;
@@ -12,18 +13,59 @@ import java.util.Optional;
  * The end of a file while that is buffered: a {@link WriteBuffer}, and the disk space that is reserved for it. The buffer
  * takes only appends within that space, so a full disk shows before they can be acknowledged.
  *
+ * <pre>
+ * state                       event                                                next state
+ * OPENED, ACCEPTING, REFUSED  space is reserved, and the pool's marker is durable  ACCEPTING
+ * ACCEPTING                   a write meets a full disk                            REFUSED
+ * all but CLOSED              finish, whether its write succeeds or fails          FINISHING
+ * FINISHING                   release after a success, giveUp after a failure      CLOSED
+ * </pre>
+ *
+ * <p>A direct write takes only whole pages, and a force may have left a page partly written:
+ *
+ * <pre>
+ *        start            written                        end
+ *          v                 v                            v
+ *   |......======|===========----|------------|-----------    |     . only in the file
+ *                ^                            ^                     = in both
+ *                from                         to                    - only in the buffer
+ *                [      written directly      )[  cached  )         | the edge of a page
+ * </pre>
+ *
+ * <p>The page of {@code written} is written again from its beginning. If the buffer starts within that page, its rest goes
+ * through the page cache, and {@code from} is the next edge. The bytes after {@code to} stay in the buffer until their page is
+ * full, or until a force writes them through the page cache.
+ *
  * <p>This object's monitor guards the memory, and is never held during a call to the disk. So appends and reads do not wait
- * for a write. The methods that throw an {@link IOException} use the disk, and need the {@link BufferedLogFile}'s lock
- * for writing.
+ * for a write. The methods that change the file or its reservation need the {@link BufferedLogFile}'s lock for writing.
  */
 final class BufferedFileEnd {
+    private enum State {
+        /** Takes no append yet, because a kill would leave no evidence of its loss. */
+        OPENED,
+        /** Takes the appends within the reserved space. */
+        ACCEPTING,
+        /** Takes no append, because the disk has refused a write in spite of the reservation. */
+        REFUSED,
+        /** Takes no append ever again. The buffer may have bytes that the file lacks. */
+        FINISHING,
+        /** The memory and the disk space are returned. */
+        CLOSED
+    }
+
     private final LogFile file;
     private final FileReservation reservation;
     private final WriteBufferPool pool;
+
+    /** Grows only while ACCEPTING, and is empty while OPENED or CLOSED. Only {@link #giveUp} drops bytes that the file lacks. */
     private final WriteBuffer buffer;
+
+    private State state = State.OPENED;
+
+    /** While ACCEPTING, the position up to which the disk has room for appends. */
     private long reservedEnd;
-    private boolean isFinished;
-    /** That of the last append, which applies to all that are buffered. */
+
+    /** The route of the last append, which applies to all that are buffered. */
     private BufferedLogFile.Route route = BufferedLogFile.Route.CACHED;
 
     private BufferedFileEnd(LogFile file, FileReservation reservation, WriteBufferPool pool, WriteBuffer buffer) {
@@ -59,25 +101,40 @@ final class BufferedFileEnd {
         return reservation.extendTo(sizeBytes);
     }
 
-    /** Lets the buffer take appends within the space that is reserved. */
-    synchronized void takeAppendsUpTo(long sizeBytes) {
-        reservedEnd = isFinished ? 0 : sizeBytes;
+    /** Lets the buffer take appends within the space that is reserved, unless another thread has finished it meanwhile. */
+    synchronized void acceptAppendsUpTo(long sizeBytes) {
+        if (state == State.FINISHING || state == State.CLOSED) {
+            return;
+        }
+        Check.that(
+                state != State.OPENED || buffer.isEmpty(), "a write buffer has appends before its marker is durable");
+        state = State.ACCEPTING;
+        reservedEnd = sizeBytes;
     }
 
     /** Takes an append, unless the memory or the reserved space is used up. */
     synchronized boolean add(long position, ByteBuffer source, BufferedLogFile.Route wanted) {
         route = wanted;
-        return position + source.remaining() <= reservedEnd && buffer.add(position, source);
+        return acceptsUpTo(position + source.remaining()) && buffer.add(position, source);
     }
 
     /** Returns true if the file is written directly, and the buffer may have no room for this append. */
     synchronized boolean blocksToAdd(long position, int bytes) {
-        return bypassesPageCache() && (position + bytes > reservedEnd || !buffer.hasMemoryFor(bytes));
+        return bypassesPageCache() && !(acceptsUpTo(position + bytes) && buffer.hasMemoryFor(bytes));
     }
 
-    /** Returns the file's size including the buffer, or -1 if the file has all bytes. */
-    synchronized long sizeBytes() {
-        return buffer.isEmpty() ? -1 : buffer.end();
+    private boolean acceptsUpTo(long position) {
+        return state == State.ACCEPTING && position <= reservedEnd;
+    }
+
+    /** Returns the file's size including the buffer. */
+    long sizeBytes() throws IOException {
+        synchronized (this) {
+            if (!buffer.isEmpty()) {
+                return buffer.end();
+            }
+        }
+        return file.sizeBytes();
     }
 
     /** How many bytes of a read have to come from the file, and how many after those were copied from the buffer. */
@@ -148,29 +205,39 @@ final class BufferedFileEnd {
             file.write(from, slices(from, to).toArray(ByteBuffer[]::new));
         } catch (DiskFullException full) {
             // A block that the file shares with a copy has to be written elsewhere, which no reservation covers.
-            takeAppendsUpTo(0);
+            refuseAppends();
             throw full;
         }
         writtenUpTo(to);
     }
 
+    private synchronized void refuseAppends() {
+        if (state == State.ACCEPTING) {
+            state = State.REFUSED;
+        }
+    }
+
     /** Writes all, and empties the buffer. No append may come meanwhile. */
     void drain() throws IOException {
         writeThroughCache(end());
-        clear();
+        synchronized (this) {
+            Check.equal(buffer.written(), buffer.end(), "the written position of a drained write buffer");
+            buffer.clear();
+        }
     }
 
     /** Takes no more appends, and writes all. After a failure it can be called again. */
     void finish() throws IOException {
         synchronized (this) {
-            isFinished = true;
-            reservedEnd = 0;
+            Check.transition(state != State.CLOSED, state, State.FINISHING, "a write buffer");
+            state = State.FINISHING;
         }
         drain();
     }
 
     /** Returns the buffer and the disk space, after {@link #finish}. */
     void release() throws IOException {
+        becomeClosed();
         pool.returned();
         reservation.close();
     }
@@ -179,7 +246,14 @@ final class BufferedFileEnd {
     void giveUp(IOException cause) throws IOException {
         pool.lost(cause);
         clear();
+        becomeClosed();
         reservation.close();
+    }
+
+    private synchronized void becomeClosed() {
+        Check.transition(state == State.FINISHING, state, State.CLOSED, "a write buffer");
+        Check.that(buffer.isEmpty(), "a write buffer is closed with memory of the pool");
+        state = State.CLOSED;
     }
 
     private synchronized long end() {

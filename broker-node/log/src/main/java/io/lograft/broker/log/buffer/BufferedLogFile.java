@@ -4,6 +4,7 @@ import io.lograft.broker.log.io.FileReservation;
 import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -12,8 +13,18 @@ import java.util.concurrent.atomic.AtomicReference;
  * include the buffer, and a force, a close or any other change writes it first. Only code that opens the file by its name
  * needs {@link #stopBuffering}.
  *
- * <p>The file is buffered from {@link #reserve} until {@link #stopBuffering}, a truncation or its close. Thread-safe, with
- * one appending thread at a time. Lock order: {@code writing}, then the monitors of the file's end and of the pool.
+ * <pre>
+ * state       event                                               next state
+ * Unbuffered  reserve gets disk space and a buffer                Buffered
+ * Buffered    stopBuffering, a truncation or close writes it all  Unbuffered
+ * Buffered    stopBuffering or a truncation fails to write        Buffered, but the buffer takes no more appends
+ * Buffered    close fails to write                                Lost, which is final
+ * </pre>
+ *
+ * <p>{@link BufferedFileEnd} has the steps within {@code Buffered}.
+ *
+ * <p>Thread-safe, with one appending thread at a time. Lock order: {@code writing}, then the monitors of the file's end and
+ * of the pool.
  */
 public final class BufferedLogFile implements LogFile {
 
@@ -27,16 +38,29 @@ public final class BufferedLogFile implements LogFile {
         DIRECT
     }
 
+    private sealed interface State {
+        /** The file has all appends. It may be closed. */
+        record Unbuffered() implements State {}
+
+        /** The last appends may be only in this end's buffer. */
+        record Buffered(BufferedFileEnd end) implements State {}
+
+        /** The file was closed without its last appends. */
+        record Lost(IOException cause) implements State {}
+    }
+
+    private static final State UNBUFFERED = new State.Unbuffered();
+
     private final LogFile file;
 
     /** Held during every change of the file, but not during an fsync. */
     private final Object writing = new Object();
 
-    /** Null while the file is not buffered. It changes only under {@code writing}. */
-    private final AtomicReference<BufferedFileEnd> end = new AtomicReference<>();
-
-    /** Null unless the close has lost appends. Guarded by {@code writing}. */
-    private IOException loss;
+    /**
+     * Changes only under {@code writing}. Appends and reads do without that lock, so they may meet an end that has been closed
+     * since. It then sends them to the file.
+     */
+    private final AtomicReference<State> state = new AtomicReference<>(UNBUFFERED);
 
     /** Takes over an open file. */
     public BufferedLogFile(LogFile file) {
@@ -51,39 +75,45 @@ public final class BufferedLogFile implements LogFile {
         if ((!isBuffered() && !pool.admits()) || !pool.mayReserve(Math.max(0, sizeBytes - sizeBytes()))) {
             return false;
         }
-        BufferedFileEnd reserved;
+        Optional<BufferedFileEnd> reserved;
         synchronized (writing) {
-            reserved = end.get();
-            if (reserved == null) {
-                reserved = BufferedFileEnd.open(file, pool, sizeBytes).orElse(null);
-                end.set(reserved);
-            } else if (!reserved.extendTo(sizeBytes)) {
-                return false;
-            }
+            reserved = switch (state.get()) {
+                case State.Unbuffered() -> beginBuffering(pool, sizeBytes);
+                case State.Buffered(BufferedFileEnd end) ->
+                    end.extendTo(sizeBytes) ? Optional.of(end) : Optional.empty();
+                case State.Lost _ -> throw new ClosedChannelException();
+            };
         }
-        if (reserved == null) {
+        if (reserved.isEmpty()) {
             return false;
         }
         // This can take an fsync, which an append must not wait for.
         pool.updateMarker();
-        reserved.takeAppendsUpTo(sizeBytes);
+        reserved.get().acceptAppendsUpTo(sizeBytes);
         return true;
     }
 
+    private Optional<BufferedFileEnd> beginBuffering(WriteBufferPool pool, long sizeBytes) throws IOException {
+        Optional<BufferedFileEnd> opened = BufferedFileEnd.open(file, pool, sizeBytes);
+        opened.ifPresent(end -> state.set(new State.Buffered(end)));
+        return opened;
+    }
+
     public boolean isBuffered() {
-        return end.get() != null;
+        return state.get() instanceof State.Buffered;
     }
 
     /** Returns true if this append may have to wait for a direct write, and so for the disk itself. */
     public boolean blocksToAppend(long position, int bytes) {
-        BufferedFileEnd buffered = end.get();
-        return buffered != null && buffered.blocksToAdd(position, bytes);
+        return state.get() instanceof State.Buffered(BufferedFileEnd end) && end.blocksToAdd(position, bytes);
     }
 
     /** Adds bytes at the file's end. If the buffer has no room for them, they go to the file as by {@link #write}. */
     public void append(long position, ByteBuffer source, Route route) throws IOException {
-        BufferedFileEnd buffered = end.get();
-        if (buffered == null || route == Route.UNBUFFERED || !buffered.add(position, source, route)) {
+        boolean isTaken = route != Route.UNBUFFERED
+                && state.get() instanceof State.Buffered(BufferedFileEnd end)
+                && end.add(position, source, route);
+        if (!isTaken) {
             write(position, source);
         }
     }
@@ -91,9 +121,8 @@ public final class BufferedLogFile implements LogFile {
     @Override
     public void write(long position, ByteBuffer... sources) throws IOException {
         synchronized (writing) {
-            BufferedFileEnd buffered = end.get();
-            if (buffered != null) {
-                buffered.drain();
+            if (state.get() instanceof State.Buffered(BufferedFileEnd end)) {
+                end.drain();
             }
             file.write(position, sources);
         }
@@ -102,8 +131,9 @@ public final class BufferedLogFile implements LogFile {
     /** Gets most of the appends to the disk, so that the next {@link #force} has little to do. It promises no durability. */
     public void writeBack() throws IOException {
         synchronized (writing) {
-            BufferedFileEnd buffered = end.get();
-            if (buffered != null && buffered.bypassesPageCache() && buffered.writePages()) {
+            if (state.get() instanceof State.Buffered(BufferedFileEnd end)
+                    && end.bypassesPageCache()
+                    && end.writePages()) {
                 return;
             }
         }
@@ -113,13 +143,13 @@ public final class BufferedLogFile implements LogFile {
     @Override
     public void force() throws IOException {
         synchronized (writing) {
-            if (loss != null) {
+            State now = state.get();
+            if (now instanceof State.Lost(IOException cause)) {
                 // The journal must not take the closed file for complete, and drop its copy of these bytes.
-                throw new IOException(path() + " was closed without its last appends: " + loss.getMessage());
+                throw new IOException(path() + " was closed without its last appends: " + cause.getMessage());
             }
-            BufferedFileEnd buffered = end.get();
-            if (buffered != null) {
-                buffered.writeAll();
+            if (now instanceof State.Buffered(BufferedFileEnd end)) {
+                end.writeAll();
             }
         }
         file.force();
@@ -136,14 +166,13 @@ public final class BufferedLogFile implements LogFile {
 
     /** Returns the pool that has got a buffer back. */
     private Optional<WriteBufferPool> finishEnd() throws IOException {
-        BufferedFileEnd buffered = end.get();
-        if (buffered == null) {
+        if (!(state.get() instanceof State.Buffered(BufferedFileEnd end))) {
             return Optional.empty();
         }
-        buffered.finish();
-        end.set(null);
-        buffered.release();
-        return Optional.of(buffered.pool());
+        end.finish();
+        state.set(UNBUFFERED);
+        end.release();
+        return Optional.of(end.pool());
     }
 
     private static void updateMarker(Optional<WriteBufferPool> pool) throws IOException {
@@ -166,7 +195,7 @@ public final class BufferedLogFile implements LogFile {
     public void truncate(long sizeBytes) throws IOException {
         Optional<WriteBufferPool> pool = Optional.empty();
         synchronized (writing) {
-            if (end.get() != null && sizeBytes() > sizeBytes) {
+            if (isBuffered() && sizeBytes() > sizeBytes) {
                 pool = finishEnd();
             }
             file.truncate(sizeBytes);
@@ -176,11 +205,10 @@ public final class BufferedLogFile implements LogFile {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        BufferedFileEnd buffered = end.get();
-        if (buffered == null) {
+        if (!(state.get() instanceof State.Buffered(BufferedFileEnd end))) {
             return file.read(target, position);
         }
-        BufferedFileEnd.Read parts = buffered.read(target, position);
+        BufferedFileEnd.Read parts = end.read(target, position);
         int count =
                 parts.fileBytes() == 0 ? 0 : file.read(target.slice(target.position(), parts.fileBytes()), position);
         count += count == parts.fileBytes() ? parts.copiedBytes() : 0;
@@ -190,9 +218,7 @@ public final class BufferedLogFile implements LogFile {
 
     @Override
     public long sizeBytes() throws IOException {
-        BufferedFileEnd buffered = end.get();
-        long sizeBytes = buffered == null ? -1 : buffered.sizeBytes();
-        return sizeBytes < 0 ? file.sizeBytes() : sizeBytes;
+        return state.get() instanceof State.Buffered(BufferedFileEnd end) ? end.sizeBytes() : file.sizeBytes();
     }
 
     @Override
@@ -221,10 +247,10 @@ public final class BufferedLogFile implements LogFile {
         try {
             return finishEnd();
         } catch (IOException failed) {
-            BufferedFileEnd unwritten = end.getAndSet(null);
-            if (unwritten != null) {
-                loss = failed;
-                unwritten.giveUp(failed);
+            // If only the release of the reserved space has failed, the file has all appends and is unbuffered.
+            if (state.get() instanceof State.Buffered(BufferedFileEnd end)) {
+                state.set(new State.Lost(failed));
+                end.giveUp(failed);
             }
             throw failed;
         }

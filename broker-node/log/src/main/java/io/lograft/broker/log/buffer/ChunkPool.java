@@ -1,5 +1,6 @@
 package io.lograft.broker.log.buffer;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.io.DirectIo;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -21,6 +22,7 @@ final class ChunkPool {
     /** Every turn of every log reads it, so that takes no lock. */
     private final AtomicReference<WriteBufferConfig> config = new AtomicReference<>(WriteBufferConfig.NONE);
 
+    /** Counts the chunks that are free and those that buffers have, so it is never less than the free ones. */
     private int allocatedCount;
 
     void configure(WriteBufferConfig sizes) {
@@ -65,6 +67,7 @@ final class ChunkPool {
         for (ByteBuffer chunk : chunks) {
             free.push(chunk);
         }
+        Check.atMost(free.size(), allocatedCount, "the free chunks of the write buffers");
     }
 
     synchronized long usedBytes() {

@@ -1,5 +1,6 @@
 package io.lograft.broker.log.buffer;
 
+import io.lograft.broker.invariant.Check;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,11 @@ import java.util.List;
 final class WriteBuffer {
     private final ChunkPool pool;
     private final WriteBufferConfig config;
+
+    /** Cover the range from {@code start} to {@code end} without a gap. */
     private final List<ByteBuffer> chunks = new ArrayList<>();
+
+    // Positions in the file: start <= written <= end. They are equal in an empty buffer, and otherwise only grow.
     private long start;
     private long written;
     private long end;
@@ -91,6 +96,8 @@ final class WriteBuffer {
 
     /** Returns a range without a copy. It is valid until {@link #writtenUpTo} or {@link #clear}. */
     List<ByteBuffer> slices(long from, long to) {
+        Check.atMost(start, from, "the start of a write buffer, against the range to write");
+        Check.atMost(to, end, "the end of a range to write, against its write buffer");
         List<ByteBuffer> slices = new ArrayList<>();
         for (long at = from; at < to; ) {
             int count = countInChunk(at, to);
@@ -102,12 +109,16 @@ final class WriteBuffer {
 
     /** Records that the file has the bytes below this position, and returns the chunks that are no longer needed. */
     void writtenUpTo(long position) {
+        Check.atMost(written, position, "the written position of a write buffer, against the next one");
+        Check.atMost(position, end, "the written position of a write buffer, against its end");
         written = position;
         long keptFrom = position - config.keptBytes();
         if (keptFrom > start && chunkIndex(keptFrom) > 0) {
             giveBack((int) chunkIndex(keptFrom));
             start = keptFrom - withinChunk(keptFrom);
         }
+        Check.atMost(start, written, "the start of a write buffer, against its written position");
+        Check.atMost(chunkIndex(end - 1) + 1, chunks.size(), "the chunks that a write buffer needs");
     }
 
     /** Returns all chunks to the pool. */

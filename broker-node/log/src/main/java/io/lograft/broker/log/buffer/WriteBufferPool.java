@@ -1,5 +1,6 @@
 package io.lograft.broker.log.buffer;
 
+import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import java.io.IOException;
@@ -10,6 +11,12 @@ import java.util.Optional;
  * one. So a process that finds it at its start knows that appends may be lost, even if the machine has kept running. That
  * evidence stays until {@link #lossesReported}, and no file gets a buffer before.
  *
+ * <pre>
+ * marker              event                            next
+ * ABSENT, UNCERTAIN   it is needed, and created        DURABLE, or UNCERTAIN after a failure
+ * DURABLE, UNCERTAIN  it is not needed, and deleted    ABSENT, or UNCERTAIN after a failure
+ * </pre>
+ *
  * <p>Thread-safe. Lock order: {@code marking}, then this object's monitor, which is never held during a call to the disk.
  */
 public final class WriteBufferPool {
@@ -19,28 +26,38 @@ public final class WriteBufferPool {
     /** A disk with less free space, or with less than a quarter if that is smaller, keeps it for records. */
     private static final long FREE_BYTES_MIN = 1L << 30;
 
+    private enum Marker {
+        ABSENT,
+        /** The file may exist, and may not be durable. An earlier process or a failed change has left it. */
+        UNCERTAIN,
+        DURABLE
+    }
+
     private final FileStore store;
     private final boolean wasInUseAtStart;
     private final ChunkPool chunks = new ChunkPool();
     private final Object marking = new Object();
-    /** Whether the marker may exist, and whether it is known to be durable. Guarded by {@code marking}. */
-    private boolean mayBeMarked;
 
-    private boolean isMarked;
+    /** Guarded by {@code marking}. */
+    private Marker marker;
 
     // The rest is guarded by this object's monitor.
     private boolean isFormerLossUnreported;
+
+    /** The buffers that were taken and not returned. It is 0 while a former loss is unreported, and never again after a loss. */
     private int bufferCount;
+
     private long refusalCount;
-    /** Null unless a file was closed with appends that could not be written. */
-    private IOException loss;
+
+    /** Present once a file was closed with appends that could not be written. */
+    private Optional<IOException> loss = Optional.empty();
 
     /** Reads the marker of a locked log directory. The pool has no memory until {@link #configure}. */
     public WriteBufferPool(FileStore store) throws IOException {
         this.store = store;
         this.wasInUseAtStart = store.exists(MARKER);
         this.isFormerLossUnreported = wasInUseAtStart;
-        this.mayBeMarked = wasInUseAtStart;
+        this.marker = wasInUseAtStart ? Marker.UNCERTAIN : Marker.ABSENT;
     }
 
     /** Returns true if an earlier process had ended with buffers in use, and that was not reported by this start. */
@@ -77,8 +94,8 @@ public final class WriteBufferPool {
 
     /** Throws if this process has lost buffered appends. No log may be opened again then, because only a start reports that. */
     public synchronized void requireNoLoss() throws IOException {
-        if (loss != null) {
-            throw new IOException(store + ": buffered records could not be written: " + DiskFault.describe(loss));
+        if (loss.isPresent()) {
+            throw new IOException(store + ": buffered records could not be written: " + DiskFault.describe(loss.get()));
         }
     }
 
@@ -110,29 +127,31 @@ public final class WriteBufferPool {
 
     /** Counts a buffer as returned. Its file has all its appends. */
     synchronized void returned() {
+        Check.that(bufferCount > (loss.isPresent() ? 1 : 0), "a write buffer is returned that was lost or not taken");
         bufferCount--;
     }
 
     /** Records that a buffer's appends are lost. It is never counted as returned, so the marker stays. */
     synchronized void lost(IOException cause) {
-        loss = cause;
+        Check.that(bufferCount > 0, "a write buffer is lost that was not taken");
+        loss = Optional.of(cause);
     }
 
     /** Creates the marker durably if a buffer is taken, and otherwise deletes it. */
     void updateMarker() throws IOException {
         synchronized (marking) {
-            if (!needsMarker()) {
-                isMarked = false;
-                if (mayBeMarked) {
-                    store.delete(MARKER);
-                    mayBeMarked = false;
-                }
-            } else if (!isMarked) {
-                mayBeMarked = true;
+            Marker wanted = needsMarker() ? Marker.DURABLE : Marker.ABSENT;
+            if (marker == wanted) {
+                return;
+            }
+            marker = Marker.UNCERTAIN;
+            if (wanted == Marker.DURABLE) {
                 store.open(MARKER, FileStore.OpenMode.REPLACE).close();
                 store.syncDirectory("");
-                isMarked = true;
+            } else {
+                store.delete(MARKER);
             }
+            marker = wanted;
         }
     }
 

@@ -6,6 +6,6 @@
  * <p>A kill loses buffered appends, so they never count as flushed. {@link io.lograft.broker.log.buffer.WriteBufferPool}
  * leaves a marker file from which the next process learns that there may have been some.
  *
- * <p>Files and pools are thread-safe. Uses {@code log.io}, and knows nothing of batches or logs.
+ * <p>Files and pools are thread-safe. Uses {@code log.io} and {@code invariant}, and knows nothing of batches or logs.
  */
 package io.lograft.broker.log.buffer;

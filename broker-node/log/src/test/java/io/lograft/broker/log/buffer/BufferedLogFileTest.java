@@ -2,6 +2,7 @@ package io.lograft.broker.log.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.broker.log.buffer.BufferedLogFile.Route;
@@ -135,6 +136,69 @@ final class BufferedLogFileTest {
         assertThat(target.flip().position(3).mismatch(ByteBuffer.wrap(expected, from, wanted)))
                 .as("the first wrong byte of %d at %d", wanted, from)
                 .isNegative();
+    }
+
+    /** A broken invariant is no {@link IOException}, and so fails this test. */
+    @ParameterizedTest
+    @EnumSource(names = {"DISK_FULL", "IO_ERROR"})
+    @Tag("seeded")
+    void noFailedOperationBreaksAnInvariantOrLosesAnAppendUnnoticed(FaultyFileStore.Fault fault) throws IOException {
+        int failureCount = 0;
+        for (long seed : TestSeeds.of(100).toArray()) {
+            FaultyFileStore disk = openInMemory();
+            pool.configure(new WriteBufferConfig(2_048, 64));
+            Random random = new Random(seed);
+            byte[] expected = new byte[32_768];
+            int size = 0;
+            for (int step = 0; step < 150; step++) {
+                if (random.nextInt(4) == 0) {
+                    disk.failAt(1 + random.nextInt(3), fault);
+                }
+                try {
+                    size = changeALittle(random, expected, size);
+                } catch (IOException injected) {
+                    failureCount++;
+                }
+                // A failed append may have left a part of itself behind the end.
+                int from = random.nextInt(size + 1);
+                assertRead(expected, size, from, size - from);
+            }
+
+            disk.failAt(1 + random.nextInt(3), fault);
+            Throwable failedClose = catchThrowable(file::close);
+            assertThat(pool.usedBytes()).as("the memory with seed %d", seed).isZero();
+            if (failedClose != null) {
+                assertThat(failedClose).isInstanceOf(IOException.class);
+            }
+            if (catchThrowable(pool::requireNoLoss) == null) {
+                assertThat(Arrays.copyOf(AtomicFileIo.read(disk, NAME), size))
+                        .as("the file with seed %d", seed)
+                        .isEqualTo(Arrays.copyOf(expected, size));
+            } else {
+                assertThat(failedClose).isNotNull();
+                assertThat(disk.exists(WriteBufferPool.MARKER)).isTrue();
+            }
+        }
+        assertThat(failureCount).isPositive();
+    }
+
+    /** Returns the new size. After a failure the old size holds. */
+    private int changeALittle(Random random, byte[] expected, int size) throws IOException {
+        switch (random.nextInt(16)) {
+            case 0, 1, 2 -> file.reserve(pool, size + random.nextInt(4_000));
+            case 3, 4 -> file.writeBack();
+            case 5, 6 -> file.force();
+            case 7 -> file.stopBuffering();
+            case 8 -> file.truncate(size);
+            default -> {
+                int count = 1 + random.nextInt(200);
+                Route route =
+                        random.nextBoolean() ? Route.DIRECT : random.nextInt(4) == 0 ? Route.UNBUFFERED : Route.CACHED;
+                file.append(size, fill(random, expected, size, count), route);
+                return size + count;
+            }
+        }
+        return size;
     }
 
     @Test
