@@ -143,12 +143,12 @@ public final class Compaction {
         }
 
         /**
-         * Renames the files into the log. Once the first rename is durable, {@link PartitionFiles#deleteLeftovers}
+         * Renames the files into the log. Once the first rename is durable, {@link LogLeftovers#delete}
          * finishes the swap after any crash.
          */
         Segment swapIn(long nowMs) throws IOException {
             long base = old.getFirst().baseOffset();
-            String swap = files.swapPath(base, old.getLast().nextOffset());
+            String swap = new SegmentSwaps(files).swapPath(base, old.getLast().nextOffset());
             files.store().rename(written.log().path(), swap);
             files.store().syncDirectory(files.directory());
             for (Segment segment : old) {
@@ -156,7 +156,7 @@ public final class Compaction {
             }
             files.store().syncDirectory(files.directory());
             files.store().rename(swap, files.path(base, PartitionFiles.LOG_SUFFIX));
-            files.nameIndexes(base, PartitionFiles.CLEANED_SUFFIX);
+            new SegmentSwaps(files).nameIndexes(base, PartitionFiles.CLEANED_SUFFIX);
             return opened(files, base, old.getLast().nextOffset(), nowMs, indexIntervalBytes);
         }
     }

@@ -15,6 +15,7 @@ import java.util.Optional;
 /** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
 final class CompactionProgressTracker {
     private final PartitionFiles files;
+    private final CompactionCheckpointFiles checkpointFiles;
     private final TombstoneHold hold = new TombstoneHold();
     /** The stored checkpoint, which any thread may read. It is published before a swap removes tombstones, unlike the log's view. */
     private volatile CompactionCheckpoint view;
@@ -44,12 +45,11 @@ final class CompactionProgressTracker {
     /** If both files of the checkpoint are lost, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
         this.files = files;
-        this.view = files.compactionCheckpoint()
-                .read()
-                .orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
-        this.lacksCopy = files.compactionCheckpoint().differ();
+        this.checkpointFiles = new CompactionCheckpointFiles(files);
+        this.view = checkpointFiles.read().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        this.lacksCopy = checkpointFiles.differ();
         // Logs compacted by the first version have no stored horizon. The next run computes it.
-        this.nextHorizonMs = view.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
+        this.nextHorizonMs = view.cleanedTo() == 0 ? Long.MAX_VALUE : checkpointFiles.readTombstoneHorizon();
     }
 
     Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
@@ -132,10 +132,10 @@ final class CompactionProgressTracker {
     private void storeProgress(long cleanedTo, long horizonMs) throws IOException {
         if (view.equals(CompactionCheckpoint.NOTHING)) {
             // The checkpoint comes first, because a horizon without one is taken for damage.
-            files.compactionCheckpoint().write(view);
+            checkpointFiles.write(view);
         }
         if (horizonMs != nextHorizonMs || view.cleanedTo() == 0) {
-            files.writeTombstoneHorizon(horizonMs);
+            checkpointFiles.writeTombstoneHorizon(horizonMs);
             nextHorizonMs = horizonMs;
         }
         store(view.cleanedTo(cleanedTo));
@@ -232,7 +232,7 @@ final class CompactionProgressTracker {
         if (lacksCopy || !next.equals(view)) {
             // A write that fails may have replaced one of the files.
             lacksCopy = true;
-            files.compactionCheckpoint().write(next);
+            checkpointFiles.write(next);
             view = next;
             lacksCopy = false;
         }

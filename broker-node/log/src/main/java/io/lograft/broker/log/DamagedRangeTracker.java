@@ -12,14 +12,14 @@ import java.util.List;
 
 /** Keeps a log's {@link KnownDamage} in step with its segments and with the file {@code damaged-ranges}. Owned by the partition loop. */
 final class DamagedRangeTracker {
-    private final PartitionFiles files;
+    private final KnownDamageFile file;
     private KnownDamage known;
     private List<String> storedLines;
     /** The end of the newest gap for which writes were resumed; 0 for none. It outlasts the gap, which may be given up. */
     private long sequencesMissingBelow;
 
     DamagedRangeTracker(PartitionFiles files, KnownDamage stored) {
-        this.files = files;
+        this.file = new KnownDamageFile(files);
         this.storedLines = stored.lines();
         change(stored);
     }
@@ -47,7 +47,7 @@ final class DamagedRangeTracker {
     void store() throws IOException {
         List<String> lines = known.lines();
         if (!lines.equals(storedLines)) {
-            files.writeDamage(known);
+            file.write(known);
             storedLines = lines;
         }
     }

@@ -58,7 +58,7 @@ public final class KeptLogReader {
 
     private RepairBatches read(PartitionFiles files, long offset, int bytesMax, List<IOException> readErrors)
             throws IOException {
-        NavigableMap<Long, String> segments = files.segmentPaths();
+        NavigableMap<Long, String> segments = new SegmentSwaps(files).segmentPaths();
         Long base = segments.floorKey(offset);
         long endOffset = Objects.requireNonNullElse(segments.higherKey(offset), Long.MAX_VALUE);
         if (base == null) {
@@ -124,7 +124,9 @@ public final class KeptLogReader {
     /** Returns empty if the compaction is unknown. An archive has no checkpoint even if its log was compacted. */
     private static Optional<CompactionCheckpoint> readCompaction(PartitionFiles files) throws IOException {
         try {
-            return files.compactionCheckpoint().read().filter(found -> !found.equals(CompactionCheckpoint.NOTHING));
+            return new CompactionCheckpointFiles(files)
+                    .read()
+                    .filter(found -> !found.equals(CompactionCheckpoint.NOTHING));
         } catch (IOException failed) {
             if (DiskFault.unreadableFile(failed).isEmpty()) {
                 throw failed;

@@ -214,8 +214,8 @@ final class LogAppender {
         BatchHeader first = headers.getFirst();
         // The snapshot's fsync makes the epoch's mark durable before the batch is.
         flushTracker.beforeAppend(first.leaderEpoch(), start.offset());
-        files.writeSnapshot(
-                base, ProducerSnapshotCodec.encode(contents.producers().entries()));
+        ProducerSnapshotFiles.write(
+                files, base, ProducerSnapshotCodec.encode(contents.producers().entries()));
         Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);
         EpochHistory epoch =
                 EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(start.offset(), first.nextOffset());
@@ -240,7 +240,8 @@ final class LogAppender {
             written.files().force();
             written.close();
             // The rename becomes durable with the next directory fsync; from there on a recovery finishes it.
-            files.store().rename(written.log().path(), files.swapPath(header.baseOffset(), start.offset() + 1));
+            String swap = new SegmentSwaps(files).swapPath(header.baseOffset(), start.offset() + 1);
+            files.store().rename(written.log().path(), swap);
             isWritten = true;
         } finally {
             if (!isWritten) {
@@ -255,8 +256,9 @@ final class LogAppender {
         long base = written.baseOffset();
         try {
             files.store().syncDirectory(files.directory());
-            files.finishSwaps();
-            files.nameIndexes(base, PartitionFiles.FIRST_SUFFIX);
+            SegmentSwaps swaps = new SegmentSwaps(files);
+            swaps.finishAll();
+            swaps.nameIndexes(base, PartitionFiles.FIRST_SUFFIX);
             Segment placed = Compaction.opened(
                     files, base, written.nextOffset(), nowMs, contents.config().indexIntervalBytes());
             placed.firstAppendAt(nowMs);

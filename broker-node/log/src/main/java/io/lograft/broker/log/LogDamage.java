@@ -197,7 +197,8 @@ public final class LogDamage {
         return new TruncatedLogArchive(contents.files().store())
                 .setAsideLinks(
                         name,
-                        new PartitionFiles.Metadata(topicId, contents.view().flushMode(), OptionalInt.empty()),
+                        new PartitionMetadataFile.Metadata(
+                                topicId, contents.view().flushMode(), OptionalInt.empty()),
                         contents.epochs(),
                         segments);
     }

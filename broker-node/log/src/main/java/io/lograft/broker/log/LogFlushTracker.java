@@ -335,7 +335,7 @@ final class LogFlushTracker {
         long offset = last.nextOffset();
         byte[] content = encode(last, producers, lastEpoch);
         Check.atMost(offset, flushedOffset, "a producer snapshot is ahead of the flushed offset");
-        files.writeSnapshot(offset, content);
+        ProducerSnapshotFiles.write(files, offset, content);
     }
 
     /** A segment left the log. */
@@ -364,7 +364,7 @@ final class LogFlushTracker {
         EpochHistory left = before.truncatedTo(endOffset);
         try {
             if (!left.equals(before)) {
-                files.writeEpochs(left);
+                new EpochHistoryFile(files).write(left);
             }
             writtenEpochs = left;
         } catch (DiskFullException full) {
@@ -386,13 +386,13 @@ final class LogFlushTracker {
 
     /**
      * Segments below this offset are about to go, and then its snapshot alone has the earlier producer states: makes it
-     * durable. False where there is none, and {@link PartitionFiles#writeSnapshot} has to be called.
+     * durable. False where there is none, and {@link ProducerSnapshotFiles#write} has to be called.
      */
     boolean keepSnapshot(long offset) throws IOException {
         String path = files.path(offset, PartitionFiles.SNAPSHOT_SUFFIX);
         for (Snapshot snapshot : List.copyOf(snapshots)) {
             if (snapshot.offset() == offset) {
-                files.writeSnapshot(offset, snapshot.content().array());
+                ProducerSnapshotFiles.write(files, offset, snapshot.content().array());
                 snapshots.remove(snapshot);
                 return true;
             }

@@ -23,7 +23,7 @@ public record LogFolderFiles(FileStore store, String folder) {
      * it already.
      */
     public static boolean isLeftover(String file) {
-        return PartitionFiles.isLeftover(file);
+        return LogLeftovers.isLeftover(file);
     }
 
     /**
@@ -36,19 +36,21 @@ public record LogFolderFiles(FileStore store, String folder) {
     /** Creates the folder with an empty log. Its files are durable once the caller has fsynced the folder. */
     public void createEmpty(TopicId topic, FlushMode mode, OptionalInt partition) throws IOException {
         store.createDirectory(folder);
-        files().writeFirstMetadata(new PartitionFiles.Metadata(topic, mode, partition));
+        new PartitionMetadataFile(files()).writeFirst(new PartitionMetadataFile.Metadata(topic, mode, partition));
         Segment.create(files(), 0).close();
         EpochMarkFiles.markEmpty(files(), 0);
     }
 
     /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */
     public Optional<TopicId> readTopic() throws IOException {
-        return files().readMetadata().map(PartitionFiles.Metadata::topicId);
+        return new PartitionMetadataFile(files()).read().map(PartitionMetadataFile.Metadata::topicId);
     }
 
     /** Returns empty if {@code partition.metadata} is missing or damaged. */
     public Optional<Owner> readOwner() throws IOException {
-        return files().readMetadata().map(metadata -> new Owner(metadata.topicId(), metadata.partition()));
+        return new PartitionMetadataFile(files())
+                .read()
+                .map(metadata -> new Owner(metadata.topicId(), metadata.partition()));
     }
 
     /**
@@ -56,11 +58,12 @@ public record LogFolderFiles(FileStore store, String folder) {
      * segments. The flush mode is lost with it, so the log counts as one that may have acknowledged unflushed records.
      */
     public boolean restoreMetadata(TopicId topic) throws IOException {
-        if (hasMetadata() || files().segmentPaths().isEmpty()) {
+        if (hasMetadata() || new SegmentSwaps(files()).segmentPaths().isEmpty()) {
             return false;
         }
         try {
-            files().writeMetadata(new PartitionFiles.Metadata(topic, FlushMode.OS, OptionalInt.empty()));
+            new PartitionMetadataFile(files())
+                    .write(new PartitionMetadataFile.Metadata(topic, FlushMode.OS, OptionalInt.empty()));
             return true;
         } catch (DiskFullException full) {
             throw new IOException(folder + ": no room to restore partition.metadata", full);
@@ -80,17 +83,17 @@ public record LogFolderFiles(FileStore store, String folder) {
 
     /** Returns the last leader epoch in the log's history, or -1 if it has none. */
     public int readLastEpoch() throws IOException {
-        return files().readEpochs().orElse(EpochHistory.EMPTY).lastEpoch();
+        return new EpochHistoryFile(files()).read().orElse(EpochHistory.EMPTY).lastEpoch();
     }
 
     /** Returns the offset up to which the log's checkpoints count after a truncation, or empty if they count in full. */
     public OptionalLong readTruncationPoint() throws IOException {
-        return files().readTruncationPoint();
+        return new TruncationPointFile(files()).read();
     }
 
     /** Records durably that the checkpoints written so far do not belong to this log. */
     public void disownCheckpoints() throws IOException {
-        files().writeTruncationPoint(0);
+        new TruncationPointFile(files()).lowerTo(0);
     }
 
     /** Archives the segments from the one that holds an offset, durably, and returns the archive's folder. */

@@ -45,13 +45,13 @@ public final class LogLoader implements AutoCloseable {
             EpochHistory writtenEpochs,
             EpochMarkFiles epochMarks,
             ProducerStates producers,
-            PartitionFiles.Metadata metadata,
+            PartitionMetadataFile.Metadata metadata,
             boolean hasTruncationPoint,
             KnownDamage damage) {}
 
     private final SegmentSurveyor surveyor;
     private final PartitionFiles files;
-    private final PartitionFiles.Metadata metadata;
+    private final PartitionMetadataFile.Metadata metadata;
     private final LogConfig config;
     private final long nowMs;
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
@@ -82,9 +82,9 @@ public final class LogLoader implements AutoCloseable {
     public static PartitionLog openCreated(FileStore store, String folder, TopicPartition name, LogConfig config)
             throws IOException {
         PartitionFiles files = new PartitionFiles(store, folder);
-        PartitionFiles.Metadata metadata = requireMetadata(files);
+        PartitionMetadataFile.Metadata metadata = requireMetadata(files);
         EpochMarkFiles marks = EpochMarkFiles.read(files);
-        boolean hasTruncationPoint = files.readTruncationPoint().isPresent();
+        boolean hasTruncationPoint = new TruncationPointFile(files).read().isPresent();
         Opened empty = new Opened(
                 List.of(Segment.open(files, 0)),
                 0,
@@ -99,8 +99,9 @@ public final class LogLoader implements AutoCloseable {
         return new PartitionLog(name, files, config, empty);
     }
 
-    private static PartitionFiles.Metadata requireMetadata(PartitionFiles files) throws IOException {
-        return files.readMetadata()
+    private static PartitionMetadataFile.Metadata requireMetadata(PartitionFiles files) throws IOException {
+        return new PartitionMetadataFile(files)
+                .read()
                 .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
     }
 
@@ -108,13 +109,13 @@ public final class LogLoader implements AutoCloseable {
 
     /** Finishes an interrupted swap, deletion or start-over, and deletes leftover files. */
     public void finishInterrupted() throws IOException {
-        files.deleteLeftovers();
+        new LogLeftovers(files).delete();
         snapshots = ProducerSnapshotFiles.list(files);
     }
 
     /** Records durably that the checkpoints count only up to this offset. */
     public void lowerCheckpoints(long offset) throws IOException {
-        files.writeTruncationPoint(offset);
+        new TruncationPointFile(files).lowerTo(offset);
     }
 
     /** Creates an empty segment, durably. */
@@ -197,9 +198,10 @@ public final class LogLoader implements AutoCloseable {
         List<Segment> list = new ArrayList<>(segments.values());
         ProducerStates producers = ProducerStateRebuilder.statesAt(
                 files, list, config.producerBudget(), list.getLast().nextOffset(), nowMs);
-        files.recordLostProducers();
-        files.beginStartOver(offset, ProducerStates.withoutOpenTransactions(producers.entries()));
-        files.finishStartOver(offset, list);
+        new LostProducersMark(files).create();
+        LogStartOver startOver = new LogStartOver(files);
+        startOver.begin(offset, ProducerStates.withoutOpenTransactions(producers.entries()));
+        startOver.finish(offset, list);
         list.getFirst().close();
         segments.clear();
         rebuilt.clear();
@@ -209,7 +211,7 @@ public final class LogLoader implements AutoCloseable {
 
     /** Replaces {@code leader-epoch-checkpoint}, durably. */
     public void writeHistory(EpochHistory epochs) throws IOException {
-        files.writeEpochs(epochs);
+        new EpochHistoryFile(files).write(epochs);
         writtenEpochs = epochs;
     }
 
@@ -249,7 +251,7 @@ public final class LogLoader implements AutoCloseable {
                 marks,
                 producers,
                 metadata,
-                files.readTruncationPoint().isPresent(),
+                new TruncationPointFile(files).read().isPresent(),
                 damage);
     }
 
@@ -267,7 +269,7 @@ public final class LogLoader implements AutoCloseable {
                         start,
                         list.getLast().nextOffset());
         if (stored.isEmpty() || !damage.equals(before)) {
-            files.writeDamage(damage);
+            new KnownDamageFile(files).write(damage);
         }
         return damage;
     }
@@ -296,7 +298,8 @@ public final class LogLoader implements AutoCloseable {
     private void writeSummary(Segment segment, int epoch) throws IOException {
         Optional<List<ProducerStates.Entry>> producers = snapshots.producersAt(segment.nextOffset());
         if (producers.isPresent()) {
-            files.writeSnapshot(
+            ProducerSnapshotFiles.write(
+                    files,
                     segment.nextOffset(),
                     ProducerSnapshotCodec.encode(producers.get(), Optional.of(segment.summary(epoch))));
         }

@@ -36,7 +36,7 @@ final class LogStartOffsetTracker {
         this.offset = opened.logStartOffset();
         this.recorded = opened.recordedLogStart();
         this.hasTruncationPoint = opened.hasTruncationPoint();
-        this.hasLostProducers = files.hasLostProducers();
+        this.hasLostProducers = new LostProducersMark(files).exists();
     }
 
     long offset() {
@@ -56,7 +56,7 @@ final class LogStartOffsetTracker {
         offset = newOffset;
         firstSegment.delete();
         if (hasLostProducers) {
-            files.deleteLostProducers();
+            new LostProducersMark(files).delete();
             hasLostProducers = false;
         }
     }
@@ -107,7 +107,7 @@ final class LogStartOffsetTracker {
             if (!flushTracker.keepSnapshot(base)) {
                 long nowMs = segments.getFirst().retained().lastAppendMs();
                 ProducerStates known = ProducerStateRebuilder.statesAt(files, segments, producerBudget, base, nowMs);
-                files.writeSnapshot(base, ProducerSnapshotCodec.encode(known.entries()));
+                ProducerSnapshotFiles.write(files, base, ProducerSnapshotCodec.encode(known.entries()));
             }
             return true;
         } catch (DiskFullException full) {
@@ -122,7 +122,7 @@ final class LogStartOffsetTracker {
 
     /** Records durably that the checkpoints do not count beyond this offset. */
     void beginTruncation(long point) throws IOException {
-        files.writeTruncationPoint(point);
+        new TruncationPointFile(files).lowerTo(point);
         hasTruncationPoint = true;
         recorded = Math.min(recorded, point);
     }
@@ -135,7 +135,7 @@ final class LogStartOffsetTracker {
     /** A checkpoint was written durably since the last truncation, with this log start. */
     void checkpointed(long startOffset) throws IOException {
         if (hasTruncationPoint) {
-            files.deleteTruncationPoint();
+            new TruncationPointFile(files).delete();
             hasTruncationPoint = false;
             isDeletionUnsynced = true;
         }

@@ -72,11 +72,11 @@ final class LogTruncation {
     void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
         flushTracker.leaveJournal();
         compactions.beginTruncation(0, tombstonesGoneBelow);
-        files.beginStartOver(offset, known);
+        new LogStartOver(files).begin(offset, known);
         start.beginTruncation(0);
         isUnfinished = true;
         contents.hide(offset, offset, 0);
-        files.finishStartOver(offset, contents.segments());
+        new LogStartOver(files).finish(offset, contents.segments());
         flushTracker.startedOver(offset);
         start.startedOver(offset);
         contents.replaceHistory(EpochHistory.EMPTY, ProducerStates.of(known));

@@ -95,7 +95,7 @@ public final class PartitionFlushRound {
             return;
         }
         if (work.epochs() != null) {
-            directory.writeEpochs(work.epochs());
+            new EpochHistoryFile(directory).write(work.epochs());
         } else if (hasNewNames()) {
             directory.store().syncDirectory(directory.directory());
         }

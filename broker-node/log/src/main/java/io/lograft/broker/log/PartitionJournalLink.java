@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.JournalEntry;
 import io.lograft.broker.log.journal.JournalWrite;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
@@ -50,14 +51,14 @@ final class PartitionJournalLink {
          */
         boolean apply(PartitionFiles files) throws IOException {
             if (ending != null) {
-                files.deleteMark(ending);
+                deleteMark(files, ending);
             }
             if (beginning == null) {
                 return false;
             }
             try {
                 journal.create();
-                files.createMark(beginning);
+                createMark(files, beginning);
                 return true;
             } catch (IOException failed) {
                 if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
@@ -130,7 +131,7 @@ final class PartitionJournalLink {
     /** Deletes the mark created by a void round. It has no journal entries. */
     void discarded(PartitionFlushRound round) throws IOException {
         if (round.hasMarked()) {
-            files.deleteMark(round.work().marks().beginning());
+            deleteMark(files, round.work().marks().beginning());
         }
     }
 
@@ -144,10 +145,21 @@ final class PartitionJournalLink {
             marked.force();
             // The epoch marks take over from the journal.
             files.store().syncDirectory(files.directory());
-            files.deleteMark(mark);
+            deleteMark(files, mark);
             files.store().syncDirectory(files.directory());
             mark = null;
             marked = null;
         }
+    }
+
+    /** Creates a journal mark, which becomes durable with the directory's next fsync. */
+    private static void createMark(PartitionFiles files, JournaledSegmentMark mark) throws IOException {
+        files.store()
+                .open(files.pathOf(mark.fileName()), FileStore.OpenMode.REPLACE)
+                .close();
+    }
+
+    private static void deleteMark(PartitionFiles files, JournaledSegmentMark mark) throws IOException {
+        files.store().delete(files.pathOf(mark.fileName()));
     }
 }

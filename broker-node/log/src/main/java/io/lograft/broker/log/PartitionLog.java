@@ -201,7 +201,7 @@ public final class PartitionLog {
         return contents.producersBelow(offset);
     }
 
-    /** See {@link PartitionFiles#recordLostProducers}. */
+    /** See {@link LostProducersMark}. */
     public boolean hasLostProducers() {
         return contents.start().hasLostProducers();
     }
@@ -346,7 +346,7 @@ public final class PartitionLog {
         return new TruncatedLogArchive(contents.files().store())
                 .keep(
                         name,
-                        new PartitionFiles.Metadata(topicId, view.flushMode(), OptionalInt.empty()),
+                        new PartitionMetadataFile.Metadata(topicId, view.flushMode(), OptionalInt.empty()),
                         TruncatedLogArchive.partsFrom(view, Math.max(offset, view.logStartOffset())));
     }
 
@@ -646,7 +646,7 @@ public final class PartitionLog {
         if (mode != flushMode()) {
             // With OS the whole log counts as safe from a kill.
             contents.stopBuffering();
-            contents.files().writeFlushMode(topicId, mode);
+            new PartitionMetadataFile(contents.files()).writeFlushMode(topicId, mode);
             contents.publishFlushMode(mode);
         }
     }

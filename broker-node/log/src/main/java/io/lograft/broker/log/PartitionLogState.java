@@ -293,7 +293,8 @@ final class PartitionLogState {
 
     /** Replaces the snapshot at the end of a closed and flushed segment, durably. */
     void writeSnapshotAtEnd(Segment segment, List<ProducerStates.Entry> producers) throws IOException {
-        files.writeSnapshot(
+        ProducerSnapshotFiles.write(
+                files,
                 segment.nextOffset(),
                 ProducerSnapshotCodec.encode(
                         producers, Optional.of(segment.summary(epochs.epochAt(segment.nextOffset() - 1)))));

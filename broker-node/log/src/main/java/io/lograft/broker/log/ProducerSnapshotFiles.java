@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Lists, reads and deletes a partition's producer snapshot files during log recovery. Each file ends with a summary of
+ * Stores a partition's producer snapshots. An instance lists them once, for log recovery. Each file ends with a summary of
  * a log segment, which lets the broker open that segment without scanning it. This class reads those summaries too.
  *
  * <p>When a log is opened, it keeps the snapshots at a segment's base offset, the newest one below the recovery point
@@ -36,6 +36,13 @@ final class ProducerSnapshotFiles {
 
     static ProducerSnapshotFiles list(PartitionFiles files) throws IOException {
         return new ProducerSnapshotFiles(files, new TreeSet<>(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)));
+    }
+
+    /**
+     * Writes a producer snapshot durably, in one step: one that is there already may be all that is known of producers.
+     */
+    static void write(PartitionFiles files, long offset, byte[] content) throws IOException {
+        AtomicFileIo.replace(files.store(), files.path(offset, PartitionFiles.SNAPSHOT_SUFFIX), content);
     }
 
     /** The producers at this offset; empty if there is no snapshot that is whole. */

@@ -81,7 +81,7 @@ final class ProducerStateRebuilder {
     }
 
     private static boolean mayLackMarkersFrom(PartitionFiles files, long offset) throws IOException {
-        return files.compactionCheckpoint()
+        return new CompactionCheckpointFiles(files)
                 .read()
                 .map(checkpoint -> offset < checkpoint.tombstonesGoneBelow())
                 .orElse(true);

@@ -92,7 +92,8 @@ final class ProducerStateRecovery {
 
         boolean isOfSegment = summary.get().baseOffset() == segment.baseOffset();
         Optional<AbortIndex> index = isOfSegment
-                ? files.readAborts(segment.baseOffset(), summary.get().aborts())
+                ? new AbortIndexFiles(files)
+                        .read(segment.baseOffset(), summary.get().aborts())
                 : Optional.empty();
         index.ifPresent(segment::restoreAborts);
         return index.isPresent() || isCompactedSince(segment, summary.get()) ? needed : segment.baseOffset();

@@ -263,7 +263,7 @@ final class Segment {
 
     void writeAborts() throws IOException {
         if (areAbortsUnwritten) {
-            files.directory().writeAborts(baseOffset, aborts);
+            new AbortIndexFiles(files.directory()).write(baseOffset, aborts);
             areAbortsUnwritten = false;
         }
     }
@@ -496,7 +496,7 @@ final class Segment {
      */
     private void deleteAborts() throws IOException {
         if (aborts.count() > 0 || areAbortsUnwritten) {
-            files.directory().writeAborts(baseOffset, AbortIndex.EMPTY);
+            new AbortIndexFiles(files.directory()).write(baseOffset, AbortIndex.EMPTY);
         }
     }
 

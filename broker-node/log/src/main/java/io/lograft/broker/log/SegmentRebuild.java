@@ -283,7 +283,7 @@ public final class SegmentRebuild {
         store.syncDirectory(files.directory());
         store.rename(written.log().path(), files.path(base, PartitionFiles.LOG_SUFFIX));
         store.syncDirectory(files.directory());
-        files.nameIndexes(base, PartitionFiles.REBUILT_SUFFIX);
+        new SegmentSwaps(files).nameIndexes(base, PartitionFiles.REBUILT_SUFFIX);
         Segment placed = Segment.open(files, base);
         if (!placed.restore(written.summary(lastEpoch))) {
             placed.close();

@@ -72,28 +72,30 @@ public final class SegmentSurveyor {
         this.nowMs = nowMs;
         List<String> listed = store.list(folder);
         this.names = new HashSet<>(listed);
-        this.paths = files.segmentPaths();
+        this.paths = new SegmentSwaps(files).segmentPaths();
         this.snapshots = ProducerSnapshotFiles.list(files);
-        OptionalLong startOver = files.unfinishedStartOver();
-        OptionalLong discarded = files.lastDiscarded();
+        OptionalLong startOver = new LogStartOver(files).unfinishedOffset();
+        LogLeftovers leftovers = new LogLeftovers(files);
+        OptionalLong discarded = leftovers.lastDiscarded();
         paths.headMap(startOver.isPresent() ? Long.MAX_VALUE : discarded.orElse(0))
                 .clear();
         long afterDiscarded = discarded.isPresent()
-                ? files.firstSegmentAfter(discarded.getAsLong()).orElse(-1)
+                ? leftovers.firstSegmentAfter(discarded.getAsLong()).orElse(-1)
                 : -1;
-        OptionalLong truncationPoint = startOver.isPresent() ? OptionalLong.of(0) : files.readTruncationPoint();
+        TruncationPointFile truncation = new TruncationPointFile(files);
+        OptionalLong truncationPoint = startOver.isPresent() ? OptionalLong.of(0) : truncation.read();
         this.sideFiles = new SideFiles(
-                listed.stream().anyMatch(PartitionFiles::isUnfinished),
+                listed.stream().anyMatch(LogLeftovers::isUnfinished),
                 startOver,
                 truncationPoint,
-                truncationPoint.isPresent() && files.isTruncationPointDamaged(),
+                truncationPoint.isPresent() && truncation.isDamaged(),
                 List.copyOf(paths.keySet()),
                 Math.max(FirstSegmentMark.read(files).offset(), afterDiscarded),
                 snapshots.offsets(),
                 snapshots.summaries(),
-                files.readEpochs(),
+                new EpochHistoryFile(files).read(),
                 EpochMarkFiles.among(listed),
-                files.readDamage());
+                new KnownDamageFile(files).read());
     }
 
     public SideFiles sideFiles() {

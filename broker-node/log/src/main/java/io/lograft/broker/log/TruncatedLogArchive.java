@@ -57,7 +57,8 @@ final class TruncatedLogArchive {
 
     /** Keeps the segments of a closed log from the one that holds an offset, and returns the name of their directory. */
     String keepFrom(TopicPartition name, PartitionFiles files, long offset) throws IOException {
-        PartitionFiles.Metadata metadata = files.readMetadata()
+        PartitionMetadataFile.Metadata metadata = new PartitionMetadataFile(files)
+                .read()
                 .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
         List<Part> parts = new ArrayList<>();
         for (long base : files.offsets(PartitionFiles.LOG_SUFFIX)) {
@@ -76,11 +77,11 @@ final class TruncatedLogArchive {
      *
      * @throws DiskFullException if a copy would take more than half of the room that the disk has left
      */
-    String keep(TopicPartition name, PartitionFiles.Metadata metadata, List<Part> parts) throws IOException {
+    String keep(TopicPartition name, PartitionMetadataFile.Metadata metadata, List<Part> parts) throws IOException {
         PartitionFiles unfinished = unfinished(name, metadata);
         try {
             store.createDirectory(unfinished.directory());
-            unfinished.writeFirstMetadata(metadata);
+            new PartitionMetadataFile(unfinished).writeFirst(metadata);
             for (Part part : parts) {
                 String target = unfinished.path(part.baseOffset(), PartitionFiles.LOG_SUFFIX);
                 boolean isLinked = !part.equals(parts.getFirst()) && store.link(part.path(), target);
@@ -107,7 +108,7 @@ final class TruncatedLogArchive {
      * @param epochs of their log. They tell whether an unclean election came later, and so may have given up these records
      */
     boolean setAsideLinks(
-            TopicPartition name, PartitionFiles.Metadata metadata, EpochHistory epochs, List<Segment> segments)
+            TopicPartition name, PartitionMetadataFile.Metadata metadata, EpochHistory epochs, List<Segment> segments)
             throws IOException {
         PartitionFiles unfinished = unfinished(name, metadata);
         try {
@@ -118,8 +119,8 @@ final class TruncatedLogArchive {
                         segment.log().path(), unfinished.path(segment.baseOffset(), PartitionFiles.LOG_SUFFIX));
             }
             if (hasLinks) {
-                unfinished.writeFirstMetadata(metadata);
-                unfinished.writeEpochs(epochs);
+                new PartitionMetadataFile(unfinished).writeFirst(metadata);
+                new EpochHistoryFile(unfinished).write(epochs);
                 store.syncDirectory(unfinished.directory());
                 LogFolder.setAside(store, unfinished.directory(), name, metadata.topicId(), LogFolder.State.DAMAGED);
             } else {
@@ -133,7 +134,7 @@ final class TruncatedLogArchive {
     }
 
     /** Returns the directory in which an archive is written, after deleting any leftover of that name. */
-    private PartitionFiles unfinished(TopicPartition name, PartitionFiles.Metadata metadata) throws IOException {
+    private PartitionFiles unfinished(TopicPartition name, PartitionMetadataFile.Metadata metadata) throws IOException {
         String directory = DirectoryNameTruncator.of(
                 name.topic(),
                 "-" + name.partition() + "." + metadata.topicId() + LogFolder.State.KEPT.suffix()

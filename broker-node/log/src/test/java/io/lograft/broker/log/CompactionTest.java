@@ -140,7 +140,7 @@ final class CompactionTest {
         }
         compact(harness);
         for (long offset = 1; offset < 5; offset++) {
-            files.writeSnapshot(offset, ProducerSnapshotCodec.encode(List.of()));
+            ProducerSnapshotFiles.write(files, offset, ProducerSnapshotCodec.encode(List.of()));
         }
         for (int i = 0; i < 3; i++) {
             append(harness, Compactions.batch("a", "1"));

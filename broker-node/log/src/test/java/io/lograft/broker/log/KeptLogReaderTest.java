@@ -86,7 +86,8 @@ final class KeptLogReaderTest {
         PartitionFiles files = new PartitionFiles(store, FOLDER);
         store.rename(
                 FIRST,
-                files.swapPath(0, files.offsets(PartitionFiles.LOG_SUFFIX).get(1)));
+                new SegmentSwaps(files)
+                        .swapPath(0, files.offsets(PartitionFiles.LOG_SUFFIX).get(1)));
         assertThat(missingOffsets()).isEmpty();
     }
 

@@ -161,7 +161,9 @@ final class RecoveryPrefixTest {
         // A power cut may bring back a truncation point that a checkpoint has replaced.
         recoveryPoint = Math.min(
                 recoveryPoint,
-                new PartitionFiles(store, FOLDER).readTruncationPoint().orElse(recoveryPoint));
+                new TruncationPointFile(new PartitionFiles(store, FOLDER))
+                        .read()
+                        .orElse(recoveryPoint));
     }
 
     private void beginJournal() throws IOException {

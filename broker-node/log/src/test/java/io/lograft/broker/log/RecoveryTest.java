@@ -163,7 +163,7 @@ final class RecoveryTest {
         LogDirectory directory = LogDirectory.open(store, LogHarness.BOOT);
         directory.writeCheckpoints(java.util.Map.of(
                 LogHarness.NAME, new ReplicaCheckpoint(new RecoveryPoint(recoveryPoint, 0), highWatermark, 0)));
-        new PartitionFiles(store, DIRECTORY).deleteTruncationPoint();
+        new TruncationPointFile(new PartitionFiles(store, DIRECTORY)).delete();
         directory.close();
     }
 
