@@ -69,7 +69,7 @@ final class LogRepairCommand implements Callable<Integer> {
             }
             requireOwner(root);
             try (LogDirectory directory = LogDirectory.open(new NioFileStore(root), "")) {
-                List<TopicPartition> names = directory.logs(LogFolder.State.IN_USE).stream()
+                List<TopicPartition> names = directory.inventory().entries(LogFolder.State.IN_USE).stream()
                         .map(log -> log.folder().partition())
                         .filter(name -> given.equals(root) || given.endsWith(name.toString()))
                         .toList();
@@ -113,6 +113,7 @@ final class LogRepairCommand implements Callable<Integer> {
         for (TopicPartition name : names) {
             try {
                 directory
+                        .repairs()
                         .repair(name, System.currentTimeMillis())
                         .ifPresent(done -> repaired.add(new RepairedLog(
                                 name.topic(),

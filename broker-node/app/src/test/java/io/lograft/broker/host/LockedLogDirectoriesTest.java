@@ -72,6 +72,7 @@ final class LockedLogDirectoriesTest {
             storages.opened()
                     .getFirst()
                     .directory()
+                    .folders()
                     .createPartition(
                             new TopicPartition("orders", 0), new TopicId(1, 1), FlushMode.COMMIT, LogConfig.DEFAULTS)
                     .abandon();

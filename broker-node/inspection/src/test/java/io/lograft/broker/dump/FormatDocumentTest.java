@@ -60,13 +60,13 @@ final class FormatDocumentTest {
         LogDirectory directory = LogDirectory.open(NioFileStore.createAt(root.getPath()), "boot-1");
         directory.recordIdentity(new LogDirectory.Identity("c", "d", 1, 1));
         directory.beginWriting();
-        PartitionLog log = directory.createPartition(name, new TopicId(7, 9), FlushMode.COMMIT, config);
+        PartitionLog log = directory.folders().createPartition(name, new TopicId(7, 9), FlushMode.COMMIT, config);
         append(log, BatchOptions.idempotent(Compression.NONE, 7, (short) 0, 0), 1000, 3, "a", "b");
         append(log, BatchOptions.plain(Compression.NONE), 2000, 3, "c");
         append(log, BatchOptions.plain(Compression.NONE), 1500, 5, "d");
         append(log, BatchOptions.plain(Compression.NONE), 3000, 5, "e");
         log.closeCleanly();
-        directory.writeCheckpoints(Map.of(name, new ReplicaCheckpoint(log.recoveryPoint(), 4, 0)));
+        directory.checkpoints().write(Map.of(name, new ReplicaCheckpoint(log.recoveryPoint(), 4, 0)));
         directory.closeCleanly();
 
         List<String> shown = blocks("segment.md", "## Example");

@@ -80,8 +80,8 @@ final class GoldenFilesTest {
         assertThat(opened.lastStop().isClean()).isTrue();
         opened.beginWriting();
         long records = 0;
-        for (InventoryEntry listed : opened.logs(LogFolder.State.IN_USE)) {
-            PartitionLog log = opened.openLog(listed.folder(), SampleDirectory.CONFIG, 2000);
+        for (InventoryEntry listed : opened.inventory().entries(LogFolder.State.IN_USE)) {
+            PartitionLog log = opened.opener().openLog(listed.folder(), SampleDirectory.CONFIG, 2000);
             for (long offset = log.logStartOffset(); offset < log.logEndOffset(); ) {
                 var batches = (LogReadResult.Batches) log.read(offset, 1 << 20, Long.MAX_VALUE);
                 records += batches.nextOffset() - offset;

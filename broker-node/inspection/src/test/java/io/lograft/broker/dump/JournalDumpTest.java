@@ -34,7 +34,7 @@ final class JournalDumpTest {
     void crashWithBatchesInTheJournal() throws IOException {
         SampleDirectory sample = SampleDirectory.open(root);
         sample.orders.reconfigure(LogConfig.DEFAULTS);
-        WriteAheadJournal journal = sample.directory.beginJournal(1 << 20).orElseThrow();
+        WriteAheadJournal journal = sample.directory.journals().begin(1 << 20).orElseThrow();
         sample.flush();
         sample.append(24);
         PartitionFlushRound marking = sample.orders.beginFlush(Optional.of(journal));

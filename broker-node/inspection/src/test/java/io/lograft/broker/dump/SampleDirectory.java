@@ -52,8 +52,8 @@ public final class SampleDirectory {
         directory.recordIdentity(new LogDirectory.Identity("cluster-of-the-sample", "directory-1", 1, 4));
         directory.beginWriting();
         directory.lossesReported();
-        orders = directory.createPartition(ORDERS, ORDERS_ID, FlushMode.COMMIT, CONFIG);
-        groups = directory.createPartition(GROUPS, new TopicId(7, 10), FlushMode.COMMIT, CONFIG);
+        orders = directory.folders().createPartition(ORDERS, ORDERS_ID, FlushMode.COMMIT, CONFIG);
+        groups = directory.folders().createPartition(GROUPS, new TopicId(7, 10), FlushMode.COMMIT, CONFIG);
     }
 
     /** Opens an empty directory and appends everything; the logs are open, their indexes partly in memory. */
@@ -142,8 +142,9 @@ public final class SampleDirectory {
     void checkpoint() throws IOException {
         for (PartitionLog log : List.of(orders, groups)) {
             var point = log.recoveryPoint();
-            directory.writeCheckpoints(
-                    Map.of(log.name(), new ReplicaCheckpoint(point, log.logEndOffset(), log.logStartOffset())));
+            directory
+                    .checkpoints()
+                    .write(Map.of(log.name(), new ReplicaCheckpoint(point, log.logEndOffset(), log.logStartOffset())));
             log.recorded(point, log.logStartOffset());
         }
     }

@@ -212,7 +212,8 @@ final class DiskFullTest {
             }
             disk.crash(Loss.ALL, at);
             harness.open(900);
-            assertThat(harness.directory.highWatermark(LogHarness.NAME)).isEqualTo(5);
+            assertThat(harness.directory.checkpoints().highWatermark(LogHarness.NAME))
+                    .isEqualTo(5);
             assertThat(harness.log.logEndOffset()).isEqualTo(harness.log.flushedOffset());
         }
     }
@@ -226,11 +227,12 @@ final class DiskFullTest {
             var other = new io.lograft.model.TopicPartition("later", 3);
             disk.failAt(at, Fault.DISK_FULL);
             try {
-                harness.directory.createPartition(other, LogHarness.ID, FlushMode.COMMIT, harness.config);
+                harness.directory.folders().createPartition(other, LogHarness.ID, FlushMode.COMMIT, harness.config);
             } catch (DiskFullException full) {
                 failed++;
-                PartitionLog log =
-                        harness.directory.createPartition(other, LogHarness.ID, FlushMode.COMMIT, harness.config);
+                PartitionLog log = harness.directory
+                        .folders()
+                        .createPartition(other, LogHarness.ID, FlushMode.COMMIT, harness.config);
                 assertThat(log.logEndOffset()).isZero();
                 log.appendAsLeader(Batches.of(500, "a"), 1, 900);
             }

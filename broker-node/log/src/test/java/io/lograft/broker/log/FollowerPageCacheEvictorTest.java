@@ -89,7 +89,7 @@ class FollowerPageCacheEvictorTest {
     private PartitionLog log(LogConfig config) throws IOException {
         LogDirectory directory = LogDirectory.open(store, "boot");
         directory.beginWriting();
-        return directory.createPartition(LogHarness.NAME, new TopicId(1, 2), FlushMode.COMMIT, config);
+        return directory.folders().createPartition(LogHarness.NAME, new TopicId(1, 2), FlushMode.COMMIT, config);
     }
 
     private static void follow(PartitionLog log) throws IOException {

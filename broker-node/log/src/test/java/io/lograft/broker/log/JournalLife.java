@@ -126,20 +126,20 @@ final class JournalLife {
     private void start() throws IOException {
         directory = LogDirectory.open(store, LogHarness.BOOT);
         directory.beginWriting();
-        journal = directory.beginJournal(JOURNAL_BYTES).orElseThrow();
+        journal = directory.journals().begin(JOURNAL_BYTES).orElseThrow();
     }
 
     private void openAll() throws IOException {
         for (Account account : all) {
             account.log = store.exists(account.name.toString())
-                    ? directory.openPartition(account.name, CONFIG, NOW_MS)
+                    ? directory.opener().openPartition(account.name, CONFIG, NOW_MS)
                     : null;
         }
         directory.deleteFormerJournals();
     }
 
     private void create(Account account) throws IOException {
-        account.log = directory.createPartition(account.name, LogHarness.ID, FlushMode.COMMIT, CONFIG);
+        account.log = directory.folders().createPartition(account.name, LogHarness.ID, FlushMode.COMMIT, CONFIG);
     }
 
     // ---- writing
@@ -251,7 +251,7 @@ final class JournalLife {
     private void recreate(Account account) throws IOException {
         account.log.abandon();
         account.keptBelow = 0;
-        directory.deletePartition(account.name, LogHarness.ID);
+        directory.folders().deletePartition(account.name, LogHarness.ID);
         account.written.clear();
         create(account);
     }
@@ -263,24 +263,26 @@ final class JournalLife {
             copy(account, store, other);
             long keptBelow = account.keptBelow;
             account.keptBelow = 0;
-            directory.deletePartition(account.name, LogHarness.ID);
-            account.log = other.openPartition(account.name, CONFIG, NOW_MS);
+            directory.folders().deletePartition(account.name, LogHarness.ID);
+            account.log = other.opener().openPartition(account.name, CONFIG, NOW_MS);
             truncate(account, 1);
             account.log.closeCleanly();
             copy(account, other.store(), directory);
             account.keptBelow = keptBelow - 1;
         }
-        account.log = directory.openPartition(account.name, CONFIG, NOW_MS);
+        account.log = directory.opener().openPartition(account.name, CONFIG, NOW_MS);
     }
 
     private static void copy(Account account, FileStore from, LogDirectory to) throws IOException {
         new ReplicaFileCopier(new ReplicaFileCopier.Route(account.name, LogHarness.ID, from, to.store()), bytes -> true)
                 .finish(false);
-        to.addCopy(account.name, LogHarness.ID, checkpointOf(account));
-        to.promoteCopy(
-                to.findCopy(new PartitionId(LogHarness.ID, account.name.partition()))
-                        .orElseThrow(),
-                account.name);
+        to.copies().add(account.name, LogHarness.ID, checkpointOf(account));
+        to.copies()
+                .promote(
+                        to.copies()
+                                .find(new PartitionId(LogHarness.ID, account.name.partition()))
+                                .orElseThrow(),
+                        account.name);
     }
 
     private void startOver(Account account, long offset) throws IOException {
@@ -292,7 +294,7 @@ final class JournalLife {
     private void abandonWhileItsBlocksAreOverwritten(Account account) throws IOException {
         account.log.abandon();
         write(8, List.of(first, second));
-        account.log = directory.openPartition(account.name, CONFIG, NOW_MS);
+        account.log = directory.opener().openPartition(account.name, CONFIG, NOW_MS);
     }
 
     // ---- checkpoints and the end
@@ -300,7 +302,7 @@ final class JournalLife {
     private void checkpoint() throws IOException {
         for (Account account : all) {
             ReplicaCheckpoint point = checkpointOf(account);
-            directory.writeCheckpoints(Map.of(account.name, point));
+            directory.checkpoints().write(Map.of(account.name, point));
             account.log.recorded(point.recoveryPoint(), point.logStartOffset());
         }
     }

@@ -41,6 +41,7 @@ final class JournaledEpochCrashTest {
                 try (LogDirectory directory = LogDirectory.open(store, "next boot")) {
                     directory.beginWriting();
                     assertThat(directory
+                                    .opener()
                                     .openPartition(NAME, LogConfig.DEFAULTS, NOW_MS)
                                     .logEndOffset())
                             .as("seed %d, power cut at operation %d", seed, at)
@@ -55,8 +56,9 @@ final class JournaledEpochCrashTest {
             throws IOException {
         LogDirectory directory = LogDirectory.open(store, LogHarness.BOOT);
         directory.beginWriting();
-        Optional<WriteAheadJournal> journal = directory.beginJournal(1 << 20);
-        PartitionLog log = directory.createPartition(NAME, LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS);
+        Optional<WriteAheadJournal> journal = directory.journals().begin(1 << 20);
+        PartitionLog log =
+                directory.folders().createPartition(NAME, LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS);
         log.appendAsLeader(Batches.of(NOW_MS, "first"), 1, NOW_MS);
         JournalFlushes.flush(journal, List.of(log));
         log.appendAsLeader(Batches.of(NOW_MS, "second"), 4, NOW_MS);

@@ -50,7 +50,8 @@ public final class LogBench {
         LogDirectory directory = LogDirectory.open(store, "");
         directory.beginWriting();
         TopicPartition name = new TopicPartition("bench", 0);
-        PartitionLog log = directory.createPartition(name, LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS);
+        PartitionLog log =
+                directory.folders().createPartition(name, LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS);
         List<ByteBuffer> buffers = buffers(batchBytes);
         long count = Math.min(bytes / batchBytes, 400_000);
         long cpuBefore = cpuNanos();
@@ -59,7 +60,7 @@ public final class LogBench {
         String what = isFlushed ? "log, " + rounds + " flush rounds" : "log";
         report(batchBytes, what, round, new Used(System.nanoTime() - start, cpuNanos() - cpuBefore, count));
         log.abandon();
-        directory.deletePartition(name, LogHarness.ID);
+        directory.folders().deletePartition(name, LogHarness.ID);
         new DeferredDirectoryDeleter(directory.store()).delete(() -> false);
         directory.close();
     }

@@ -153,7 +153,7 @@ final class LogDirectoryTest {
             store.createDirectory("c-1");
             CheckpointFile.replace(store, "replication-offset-checkpoint", List.of("c 1 7", line));
             try (LogDirectory directory = LogDirectory.open(store, "boot")) {
-                assertThat(directory.highWatermark(new TopicPartition("c", 1)))
+                assertThat(directory.checkpoints().highWatermark(new TopicPartition("c", 1)))
                         .as("with the line '%s'", line)
                         .isZero();
             }
@@ -163,15 +163,18 @@ final class LogDirectoryTest {
     @Test
     void createsListsAndDeletesPartitions() throws IOException {
         LogDirectory directory = opened();
-        PartitionLog log = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
+        PartitionLog log = directory.folders().createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
         store.createDirectory("not a partition");
         assertThat(topicsIn(directory)).isEqualTo(Map.of(A, ID));
-        assertThatThrownBy(() -> directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL))
+        assertThatThrownBy(() -> directory.folders().createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL))
                 .isInstanceOf(IllegalStateException.class);
         log.abandon();
-        directory.deletePartition(A, ID);
-        directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
-        directory.deletePartition(A, ID);
+        directory.folders().deletePartition(A, ID);
+        directory
+                .folders()
+                .createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL)
+                .abandon();
+        directory.folders().deletePartition(A, ID);
         assertThat(topicsIn(directory)).isEmpty();
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(2);
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isZero();
@@ -186,17 +189,18 @@ final class LogDirectoryTest {
             TopicId id = new TopicId(7, topic.charAt(topic.length() - 1));
             TopicPartition name = new TopicPartition(topic, 9_999);
             directory
+                    .folders()
                     .createPartition(name, id, FlushMode.COMMIT, LogHarness.SMALL)
                     .abandon();
             assertThat(topicsIn(directory)).isEqualTo(Map.of(name, id));
-            directory.deletePartition(name, id);
+            directory.folders().deletePartition(name, id);
             assertThat(topicsIn(directory)).isEmpty();
         }
         assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(3);
     }
 
     private static Map<TopicPartition, TopicId> topicsIn(LogDirectory directory) throws IOException {
-        return directory.logs(LogFolder.State.IN_USE).stream()
+        return directory.inventory().entries(LogFolder.State.IN_USE).stream()
                 .collect(Collectors.toMap(
                         log -> log.folder().partition(), log -> log.topic().orElseThrow()));
     }
@@ -206,7 +210,7 @@ final class LogDirectoryTest {
         TopicPartition sealed = new TopicPartition("sealed", 3);
         LogDirectory first = opened();
         createWithCheckpoint(first);
-        first.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(7, 0), 7, 0)));
+        first.checkpoints().write(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(7, 0), 7, 0)));
         store.crash(Loss.ALL, 0);
         boolean isDone = false;
         for (int step = 1; !isDone; step++) {
@@ -214,14 +218,15 @@ final class LogDirectoryTest {
             LogDirectory directory = LogDirectory.open(disk, "boot");
             disk.failAt(step, FaultyFileStore.Fault.IO_ERROR);
             try {
-                directory.renamePartition(A, sealed);
+                directory.folders().renamePartition(A, sealed);
                 isDone = true;
             } catch (IOException failed) {
                 assertThat(topicsIn(directory)).containsOnlyKeys(A);
-                directory.renamePartition(A, sealed);
+                directory.folders().renamePartition(A, sealed);
             }
             disk.crash(Loss.ALL, 0);
             assertThat(LogDirectory.open(disk, "boot")
+                            .folders()
                             .find(sealed)
                             .orElseThrow()
                             .offsets()
@@ -238,13 +243,17 @@ final class LogDirectoryTest {
         CheckpointFile.replace(store, "replication-offset-checkpoint", List.of(ID + "~future 3 8", "a-b 3 7"));
         CheckpointFile.replace(store, "log-start-offset-checkpoint", List.of(ID + "~future 3 2", "a-b 3 1"));
         try (LogDirectory unconverted = LogDirectory.open(store, "boot")) {
-            assertThat(unconverted.logs(LogFolder.State.COPY).getFirst().offsets())
+            assertThat(unconverted
+                            .inventory()
+                            .entries(LogFolder.State.COPY)
+                            .getFirst()
+                            .offsets())
                     .isEqualTo(new InventoryEntry.Offsets(9, 8, 2));
         }
 
         CheckpointFile.replace(store, "log-start-offset-checkpoint", List.of("a-b 3 1"));
         store.crash(Loss.ALL, 0);
-        assertThat(opened().logs(LogFolder.State.COPY).getFirst().offsets())
+        assertThat(opened().inventory().entries(LogFolder.State.COPY).getFirst().offsets())
                 .isEqualTo(new InventoryEntry.Offsets(7, 7, 1));
     }
 
@@ -253,28 +262,31 @@ final class LogDirectoryTest {
         LogDirectory directory = opened();
         createWithCheckpoint(directory);
         store.capacityBytes(0);
-        directory.deletePartition(A, ID);
+        directory.folders().deletePartition(A, ID);
         assertThat(topicsIn(directory)).isEmpty();
     }
 
     private static void createWithCheckpoint(LogDirectory directory) throws IOException {
-        directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
-        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(0, 0), 0, 0)));
+        directory
+                .folders()
+                .createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL)
+                .abandon();
+        directory.checkpoints().write(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(0, 0), 0, 0)));
     }
 
     @Test
     void aRecreatedPartitionIgnoresTheOldOnesCheckpoints() throws IOException {
         LogDirectory directory = opened();
-        PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
+        PartitionLog old = directory.folders().createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
+        directory.checkpoints().write(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
         old.abandon();
-        directory.deletePartition(A, ID);
-        directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
-        assertThat(directory.highWatermark(A)).isZero();
+        directory.folders().deletePartition(A, ID);
+        directory.folders().createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
+        assertThat(directory.checkpoints().highWatermark(A)).isZero();
         store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
-        PartitionLog log = again.openPartition(A, LogHarness.SMALL, 100);
-        assertThat(again.highWatermark(A)).isZero();
+        PartitionLog log = again.opener().openPartition(A, LogHarness.SMALL, 100);
+        assertThat(again.checkpoints().highWatermark(A)).isZero();
         assertThat(log.logEndOffset()).isZero();
         assertThat(log.topicId()).isEqualTo(new TopicId(5, 5));
     }
@@ -282,24 +294,25 @@ final class LogDirectoryTest {
     @Test
     void aRecreatedPartitionIgnoresTheOldOnesCheckpointsAfterATruncationAndACrash() throws IOException {
         LogDirectory directory = opened();
-        PartitionLog old = directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
-        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 0)));
+        PartitionLog old = directory.folders().createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL);
+        directory.checkpoints().write(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(2, 0), 2, 0)));
         old.abandon();
-        directory.deletePartition(A, ID);
-        PartitionLog log = directory.createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
+        directory.folders().deletePartition(A, ID);
+        PartitionLog log =
+                directory.folders().createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
         for (String value : List.of("a", "b", "c", "d")) {
             log.appendAsLeader(Batches.of(1, value), 0, 1);
         }
         log.truncateTo(3, 1);
         store.crash(Loss.ALL, 0);
-        assertThat(opened().highWatermark(A)).isZero();
+        assertThat(opened().checkpoints().highWatermark(A)).isZero();
     }
 
     @Test
     void checkpointsHaveKafkasLayoutAndSurviveACrash() throws IOException {
         LogDirectory directory = opened();
         createWithCheckpoint(directory);
-        directory.writeCheckpoints(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
+        directory.checkpoints().write(Map.of(A, new ReplicaCheckpoint(new RecoveryPoint(50, 0), 40, 30)));
         assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 50\ncrc [0-9a-f]{8}\n");
@@ -311,8 +324,9 @@ final class LogDirectoryTest {
                 .matches("0\n1\na-b 3 30\ncrc [0-9a-f]{8}\n");
         store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
-        assertThat(again.highWatermark(A)).isEqualTo(40);
-        assertThat(again.highWatermark(new TopicPartition("other", 0))).isZero();
+        assertThat(again.checkpoints().highWatermark(A)).isEqualTo(40);
+        assertThat(again.checkpoints().highWatermark(new TopicPartition("other", 0)))
+                .isZero();
     }
 
     @Test

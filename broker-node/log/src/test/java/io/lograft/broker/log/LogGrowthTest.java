@@ -156,7 +156,7 @@ final class LogGrowthTest {
     private static long mostBytesReadByReplay(int batches) throws IOException {
         CountingStore store = new CountingStore(new FaultyFileStore());
         LogHarness harness = LogHarness.created(store, CONFIG);
-        WriteAheadJournal journal = harness.directory.beginJournal(64 << 10).orElseThrow();
+        WriteAheadJournal journal = harness.directory.journals().begin(64 << 10).orElseThrow();
         long mostBytes = 0;
         int journaledCount = 0;
         for (int count = 1; count <= batches; count++) {
@@ -172,6 +172,7 @@ final class LogGrowthTest {
                 try (LogDirectory directory = LogDirectory.open(crashed, "boot-2")) {
                     directory.beginWriting();
                     assertThat(directory
+                                    .opener()
                                     .openPartition(LogHarness.NAME, CONFIG, 1_000)
                                     .logEndOffset())
                             .isEqualTo(count);

@@ -38,8 +38,8 @@ final class LogHarness {
         LogHarness harness = new LogHarness(store, config);
         harness.openDirectory();
         harness.directory.recordIdentity(new LogDirectory.Identity("cluster", "directory", 1, 42));
-        harness.log = harness.directory.createPartition(NAME, ID, FlushMode.COMMIT, config);
-        harness.directory.requireListed(NAME);
+        harness.log = harness.directory.folders().createPartition(NAME, ID, FlushMode.COMMIT, config);
+        harness.directory.folders().requireListed(NAME);
         return harness;
     }
 
@@ -50,7 +50,7 @@ final class LogHarness {
 
     void open(long nowMs) throws IOException {
         openDirectory();
-        log = directory.openPartition(NAME, config, nowMs);
+        log = directory.opener().openPartition(NAME, config, nowMs);
     }
 
     void flush() throws IOException {
@@ -61,7 +61,7 @@ final class LogHarness {
 
     void checkpoint(long highWatermark) throws IOException {
         RecoveryPoint point = log.recoveryPoint();
-        directory.writeCheckpoints(Map.of(NAME, new ReplicaCheckpoint(point, highWatermark, log.logStartOffset())));
+        directory.checkpoints().write(Map.of(NAME, new ReplicaCheckpoint(point, highWatermark, log.logStartOffset())));
         log.recorded(point, log.logStartOffset());
     }
 

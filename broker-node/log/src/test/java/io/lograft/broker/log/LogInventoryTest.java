@@ -51,7 +51,7 @@ final class LogInventoryTest {
         restart();
         byte[] content = AtomicFileIo.read(disk, InventoryFile.NAME);
         assertThat(InventoryFile.parse(content).map(InventoryFile.Content::entries))
-                .contains(harness.directory.logs(LogFolder.State.IN_USE));
+                .contains(harness.directory.inventory().entries(LogFolder.State.IN_USE));
         for (int bit = 0; bit < 8 * content.length; bit++) {
             byte[] changed = content.clone();
             changed[bit / 8] ^= (byte) (1 << (bit % 8));
@@ -68,7 +68,10 @@ final class LogInventoryTest {
         disk.delete(file);
         restart();
         assertThat(harness.log.logStartOffset()).isOne();
-        assertThat(harness.directory.takeWarnings()).singleElement().asString().startsWith(file + " ");
+        assertThat(harness.directory.inventory().takeWarnings())
+                .singleElement()
+                .asString()
+                .startsWith(file + " ");
         assertThat(AtomicFileIo.read(disk, file)).isEqualTo(content);
     }
 
@@ -79,8 +82,8 @@ final class LogInventoryTest {
         CheckpointFile.replace(disk, "recovery-point-offset-checkpoint", List.of("gone 0 5", "orders 0 99"));
         restart();
         assertThat(harness.log.logEndOffset()).isEqualTo(3);
-        assertThat(harness.directory.missingLogs()).isEmpty();
-        assertThat(harness.directory.takeWarnings()).hasSize(1);
+        assertThat(harness.directory.inventory().missing()).isEmpty();
+        assertThat(harness.directory.inventory().takeWarnings()).hasSize(1);
         assertThat(InventoryStore.entriesIn(disk).orElseThrow()).hasSize(1);
     }
 
@@ -90,22 +93,27 @@ final class LogInventoryTest {
         restart();
         assertThat(harness.log.topicId()).isEqualTo(LogHarness.ID);
         assertThat(harness.log.logEndOffset()).isEqualTo(3);
-        assertThat(harness.directory.takeWarnings()).singleElement().asString().startsWith(METADATA);
+        assertThat(harness.directory.inventory().takeWarnings())
+                .singleElement()
+                .asString()
+                .startsWith(METADATA);
     }
 
     @Test
     void anEmptiedFolderIsLostEvenBeforeItsFirstCheckpoint() throws IOException {
         TopicPartition young = new TopicPartition("young", 0);
         harness.directory
+                .folders()
                 .createPartition(young, new TopicId(2, 2), FlushMode.COMMIT, LogHarness.SMALL)
                 .abandon();
-        harness.directory.requireListed(young);
+        harness.directory.folders().requireListed(young);
         for (String file : disk.list("young-0")) {
             disk.delete("young-0/" + file);
         }
         restart();
-        assertThat(harness.directory.find(young).orElseThrow().topic()).contains(new TopicId(2, 2));
-        assertThatThrownBy(() -> harness.directory.openPartition(young, LogHarness.SMALL, 0))
+        assertThat(harness.directory.folders().find(young).orElseThrow().topic())
+                .contains(new TopicId(2, 2));
+        assertThatThrownBy(() -> harness.directory.opener().openPartition(young, LogHarness.SMALL, 0))
                 .isInstanceOf(CorruptLogException.class);
     }
 
@@ -117,7 +125,7 @@ final class LogInventoryTest {
                 .add(LogFolder.inUse(NAME), ID.topic(), LogFolder.State.DAMAGED, 0)
                 .orElseThrow()
                 .name();
-        harness.directory.writeRemovals();
+        harness.directory.folders().writeRemovals();
         disk.flipBit(folder + "/partition.metadata", 25, 0);
         assertThat(repairSourcesAfterAKill()).containsExactly(folder);
 
@@ -143,7 +151,7 @@ final class LogInventoryTest {
             harness.log.advanceLogStart(start);
             harness.checkpoint(3);
         }
-        List<InventoryEntry> written = harness.directory.logs(LogFolder.State.IN_USE);
+        List<InventoryEntry> written = harness.directory.inventory().entries(LogFolder.State.IN_USE);
         byte[] content = AtomicFileIo.read(disk, file);
         assertThat(InventoryFile.parse(content).orElseThrow().blockCount()).isEqualTo(3);
         for (int bit = 0; bit < 8 * content.length; bit++) {
@@ -161,17 +169,18 @@ final class LogInventoryTest {
         harness.checkpoint(2);
         restart();
         assertThat(new InventoryStore(disk).read().isCompact()).isTrue();
-        assertThat(harness.directory.highWatermark(NAME)).isEqualTo(2);
-        assertThat(harness.directory.takeWarnings()).isEmpty();
+        assertThat(harness.directory.checkpoints().highWatermark(NAME)).isEqualTo(2);
+        assertThat(harness.directory.inventory().takeWarnings()).isEmpty();
     }
 
     @Test
     void aConversionKeepsTheCheckpointsAndTheLossesWhereverItIsInterrupted() throws IOException {
         TopicPartition gone = new TopicPartition("gone", 0);
         harness.directory
+                .folders()
                 .createPartition(gone, new TopicId(2, 2), FlushMode.COMMIT, LogHarness.SMALL)
                 .abandon();
-        harness.directory.requireListed(gone);
+        harness.directory.folders().requireListed(gone);
         disk.crash(Loss.NONE, 0);
         UnconvertedLogDirectory.make(disk);
         disk.rename(gone.toString(), "elsewhere");
@@ -194,7 +203,7 @@ final class LogInventoryTest {
                         .containsExactlyInAnyOrder(
                                 tuple(NAME, new InventoryEntry.Offsets(3, 3, 1)),
                                 tuple(gone, new InventoryEntry.Offsets(0, 0, 0)));
-                assertThat(next.missingLogs()).hasSize(1);
+                assertThat(next.inventory().missing()).hasSize(1);
             }
         }
     }
@@ -221,12 +230,13 @@ final class LogInventoryTest {
     void aNewLogDoesNotInheritTheEntryThatADeletionOnAFullDiskHasLeft() throws IOException {
         harness.log.abandon();
         disk.capacityBytes(0);
-        assertThat(harness.directory.deletePartition(NAME, ID.topic())).isTrue();
+        assertThat(harness.directory.folders().deletePartition(NAME, ID.topic()))
+                .isTrue();
         disk.capacityBytes(Long.MAX_VALUE);
-        harness.directory.createPartition(NAME, ID.topic(), FlushMode.COMMIT, LogHarness.SMALL);
+        harness.directory.folders().createPartition(NAME, ID.topic(), FlushMode.COMMIT, LogHarness.SMALL);
         restart();
         assertThat(harness.log.logEndOffset()).isZero();
-        assertThat(harness.directory.highWatermark(NAME)).isZero();
+        assertThat(harness.directory.checkpoints().highWatermark(NAME)).isZero();
     }
 
     private List<String> repairSourcesAfterAKill() throws IOException {

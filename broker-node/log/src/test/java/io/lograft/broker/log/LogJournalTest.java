@@ -47,9 +47,9 @@ final class LogJournalTest {
     void markAllLogs() throws IOException {
         directory = LogDirectory.open(store, LogHarness.BOOT);
         directory.beginWriting();
-        journal = directory.beginJournal(1 << 20).orElseThrow();
+        journal = directory.journals().begin(1 << 20).orElseThrow();
         for (int i = 0; i < LOGS; i++) {
-            logs.add(directory.createPartition(name(i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
+            logs.add(directory.folders().createPartition(name(i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
         }
         assertThat(write(logs, "first")).isZero();
         forcesBefore = store.forces();
@@ -74,9 +74,11 @@ final class LogJournalTest {
 
         assertThat(logs.get(0).recoveryPoint().offset()).isOne();
         assertThat(logs.get(1).recoveryPoint().offset()).isEqualTo(2);
-        directory.writeCheckpoints(Map.of(
-                name(0), new ReplicaCheckpoint(logs.get(0).recoveryPoint(), 2, 0),
-                name(1), new ReplicaCheckpoint(logs.get(1).recoveryPoint(), 2, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        name(0), new ReplicaCheckpoint(logs.get(0).recoveryPoint(), 2, 0),
+                        name(1), new ReplicaCheckpoint(logs.get(1).recoveryPoint(), 2, 0)));
         for (int partition = 0; partition < 2; partition++) {
             assertThat(recover(partition).epochs()).containsExactly(new EpochStart(1, 0), new EpochStart(4, 1));
         }
@@ -107,8 +109,9 @@ final class LogJournalTest {
 
     @Test
     void theJournalReadsBackWhatIsNotInMemory() throws IOException {
-        List<PartitionLog> uncached = List.of(directory.createPartition(
-                name(LOGS), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS.withTailBytesMax(0)));
+        List<PartitionLog> uncached = List.of(directory
+                .folders()
+                .createPartition(name(LOGS), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS.withTailBytesMax(0)));
         write(uncached, "first");
 
         assertThat(write(uncached, "second")).isOne();
@@ -166,7 +169,7 @@ final class LogJournalTest {
 
         store.crash(Loss.ALL, 0);
         store.capacityBytes(0);
-        assertThatThrownBy(() -> directory.openPartition(name(1), LogConfig.DEFAULTS, 2_000))
+        assertThatThrownBy(() -> directory.opener().openPartition(name(1), LogConfig.DEFAULTS, 2_000))
                 .isInstanceOf(DiskFullException.class);
     }
 
@@ -182,11 +185,14 @@ final class LogJournalTest {
             FaultyFileStore damaged = store.copy();
             damaged.flipBit(journalName(), position, position % 8);
             try (LogDirectory opened = LogDirectory.open(damaged, "boot-2")) {
-                assertThat(opened.openPartition(name(0), LogConfig.DEFAULTS, 0)
+                assertThat(opened.opener()
+                                .openPartition(name(0), LogConfig.DEFAULTS, 0)
                                 .damage()
                                 .ranges())
                         .containsExactly(new DamagedRange(1, 2));
-                assertThat(opened.openPartition(name(1), LogConfig.DEFAULTS, 0).logEndOffset())
+                assertThat(opened.opener()
+                                .openPartition(name(1), LogConfig.DEFAULTS, 0)
+                                .logEndOffset())
                         .isOne();
             }
         }
@@ -195,8 +201,9 @@ final class LogJournalTest {
     @Test
     void aDamagedLastBlockIsNoticedOnceACheckpointCoversIt() throws IOException {
         write(logs, "second");
-        directory.writeCheckpoints(
-                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
         store.flipBit(journalName(), PAGE_BYTES + 100, 0);
 
         assertThatThrownBy(() -> recover(0))
@@ -223,24 +230,25 @@ final class LogJournalTest {
     @Test
     void aRepairKeepsWhatASegmentHoldsWithoutItsJournal() throws IOException {
         write(logs, "second");
-        directory.writeCheckpoints(
-                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 2, 0)));
         String segment = "orders-0/00000000000000000000.log";
         store.cut(segment, (int) store.sizeBytes(segment) - 1);
         store.delete(journalName());
         assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining("relies on this journal");
 
         long sizeBytes = store.sizeBytes(segment);
-        RepairedLog repaired = directory.repair(name(0), 2_000).orElseThrow();
+        RepairedLog repaired = directory.repairs().repair(name(0), 2_000).orElseThrow();
 
         assertThat(store.sizeBytes(repaired.keptIn().getFirst() + "/00000000000000000000.log"))
                 .isEqualTo(sizeBytes);
-        assertThat(directory.repair(name(0), 2_000)).isEmpty();
+        assertThat(directory.repairs().repair(name(0), 2_000)).isEmpty();
         assertThat(recover(0).logEndOffset()).isEqualTo(repaired.logEndOffset()).isOne();
-        assertThat(directory.wasRepaired(name(0))).isTrue();
+        assertThat(directory.repairs().wasRepaired(name(0))).isTrue();
         directory.lossesReported();
         recover(0);
-        assertThat(directory.wasRepaired(name(0))).isFalse();
+        assertThat(directory.repairs().wasRepaired(name(0))).isFalse();
     }
 
     @Test
@@ -249,8 +257,9 @@ final class LogJournalTest {
             write(logs.subList(0, 1), value);
         }
         write(logs.subList(0, 1), "fifth");
-        directory.writeCheckpoints(
-                Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 5, 0)));
+        directory
+                .checkpoints()
+                .write(Map.of(name(0), new ReplicaCheckpoint(logs.getFirst().recoveryPoint(), 5, 0)));
         store.crash(Loss.ALL, 0);
         store.flipBit(journalName(), 2 * PAGE_BYTES, 0);
         store.flipBit(journalName(), 4 * PAGE_BYTES, 0);
@@ -260,15 +269,17 @@ final class LogJournalTest {
             FaultyFileStore disk = store.copy();
             LogDirectory first = LogDirectory.open(disk, "");
             disk.failAt(step, Fault.POWER_CUT);
-            isCut = catchThrowable(() -> first.repair(name(0), 0)) != null;
+            isCut = catchThrowable(() -> first.repairs().repair(name(0), 0)) != null;
             assertThat(isCut).isEqualTo(disk.isPowerless());
             disk.crash(Loss.SOME, step);
             disk.clearFault();
 
             LogDirectory second = LogDirectory.open(disk, "");
-            second.repair(name(0), 0);
-            assertThat(second.wasRepaired(name(0))).isTrue();
-            assertThat(second.openPartition(name(0), LogConfig.DEFAULTS, 0).logEndOffset())
+            second.repairs().repair(name(0), 0);
+            assertThat(second.repairs().wasRepaired(name(0))).isTrue();
+            assertThat(second.opener()
+                            .openPartition(name(0), LogConfig.DEFAULTS, 0)
+                            .logEndOffset())
                     .isEqualTo(2);
             assertThat(AtomicFileIo.readText(
                             disk,
@@ -331,14 +342,17 @@ final class LogJournalTest {
         recover(0);
         directory.setAsideLogs().add(LogFolder.inUse(name(1)), LogHarness.ID, LogFolder.State.DAMAGED, 0);
         for (int i = 2; i < LOGS; i++) {
-            directory.deletePartition(name(i), LogHarness.ID);
+            directory.folders().deletePartition(name(i), LogHarness.ID);
         }
         recover(0);
 
         directory.deleteFormerJournals();
 
         store.rename("orders-1." + LogHarness.ID + "-damaged", "orders-1");
-        assertThat(directory.openPartition(name(1), LogConfig.DEFAULTS, 2_000).logEndOffset())
+        assertThat(directory
+                        .opener()
+                        .openPartition(name(1), LogConfig.DEFAULTS, 2_000)
+                        .logEndOffset())
                 .isEqualTo(2);
     }
 
@@ -346,7 +360,7 @@ final class LogJournalTest {
     void crashesThatLeaveTheirJournalsCannotFillTheDisk() throws IOException {
         for (int crash = 1; crash <= DirectoryJournals.FILES_MAX + 2; crash++) {
             List<PartitionLog> one = List.of(recover(0));
-            Optional<WriteAheadJournal> next = directory.beginJournal(1 << 20);
+            Optional<WriteAheadJournal> next = directory.journals().begin(1 << 20);
             for (String value : List.of("marks the segment", "goes into the journal")) {
                 append(one, value);
                 JournalFlushes.flush(next, one);
@@ -412,7 +426,7 @@ final class LogJournalTest {
         store.crash(loss, 0);
         directory = LogDirectory.open(store, "boot-2");
         directory.beginWriting();
-        return directory.openPartition(name(partition), LogConfig.DEFAULTS, 2_000);
+        return directory.opener().openPartition(name(partition), LogConfig.DEFAULTS, 2_000);
     }
 
     private String journalName() throws IOException {

@@ -44,7 +44,7 @@ final class LogWriteBufferTest {
         harness = LogHarness.created(store, config);
         pool = harness.directory.writeBuffers();
         pool.configure(WriteBufferConfig.of(4 * MIB));
-        journal = harness.directory.beginJournal(16 * MIB);
+        journal = harness.directory.journals().begin(16 * MIB);
     }
 
     private void createBusy() throws IOException {
@@ -152,8 +152,10 @@ final class LogWriteBufferTest {
         create(disk, LogConfig.DEFAULTS);
         List<PartitionLog> logs = new ArrayList<>();
         for (int i = 1; i <= 12; i++) {
-            logs.add(harness.directory.createPartition(
-                    new TopicPartition("orders", i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
+            logs.add(harness.directory
+                    .folders()
+                    .createPartition(
+                            new TopicPartition("orders", i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
         }
         assertThat(bufferedAfterBurst(logs)).isEqualTo(logs.subList(0, 8));
         assertThat(pool.refusalCount()).isEqualTo(4);
@@ -224,7 +226,7 @@ final class LogWriteBufferTest {
         written.writeBytes(append(harness.log, "not flushed"));
 
         harness.log.abandon();
-        harness.log = harness.directory.openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS);
+        harness.log = harness.directory.opener().openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS);
 
         assertThat(harness.readFrom(0, MIB)).isEqualTo(written.toByteArray());
     }
@@ -237,7 +239,7 @@ final class LogWriteBufferTest {
         harness.log.abandon();
 
         assertThat(disk.openFiles()).noneMatch(path -> path.startsWith(LogHarness.NAME.toString()));
-        assertThatThrownBy(() -> harness.directory.openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS))
+        assertThatThrownBy(() -> harness.directory.opener().openAbandoned(LogHarness.NAME, LogConfig.DEFAULTS, NOW_MS))
                 .hasMessageContaining("buffered records could not be written");
     }
 

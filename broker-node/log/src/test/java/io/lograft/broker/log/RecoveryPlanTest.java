@@ -203,8 +203,10 @@ final class RecoveryPlanTest {
 
     @Test
     void anEpochThatHasPassedThroughTheJournalSurvivesAPowerCut() throws IOException {
-        WriteAheadJournal journal =
-                harness.directory.beginJournal(WriteAheadJournal.SIZE_BYTES_MIN).orElseThrow();
+        WriteAheadJournal journal = harness.directory
+                .journals()
+                .begin(WriteAheadJournal.SIZE_BYTES_MIN)
+                .orElseThrow();
         JournalFlushes.flush(Optional.of(journal), List.of(harness.log));
         harness.append(Batches.of(1_000, "value"), 4, 1_000);
         assertThat(JournalFlushes.flush(Optional.of(journal), List.of(harness.log)))

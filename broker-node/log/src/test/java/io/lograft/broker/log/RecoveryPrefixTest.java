@@ -169,7 +169,7 @@ final class RecoveryPrefixTest {
     private void beginJournal() throws IOException {
         journal = random.nextInt(3) == 0
                 ? Optional.empty()
-                : harness.directory.beginJournal(2 * WriteAheadJournal.SIZE_BYTES_MIN);
+                : harness.directory.journals().begin(2 * WriteAheadJournal.SIZE_BYTES_MIN);
     }
 
     private void step() throws IOException {

@@ -161,8 +161,10 @@ final class RecoveryTest {
 
     private static void checkpoint(FaultyFileStore store, long recoveryPoint, long highWatermark) throws IOException {
         LogDirectory directory = LogDirectory.open(store, LogHarness.BOOT);
-        directory.writeCheckpoints(java.util.Map.of(
-                LogHarness.NAME, new ReplicaCheckpoint(new RecoveryPoint(recoveryPoint, 0), highWatermark, 0)));
+        directory
+                .checkpoints()
+                .write(java.util.Map.of(
+                        LogHarness.NAME, new ReplicaCheckpoint(new RecoveryPoint(recoveryPoint, 0), highWatermark, 0)));
         new TruncationPointFile(new PartitionFiles(store, DIRECTORY)).delete();
         directory.close();
     }

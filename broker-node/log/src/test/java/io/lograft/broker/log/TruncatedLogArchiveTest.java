@@ -25,11 +25,13 @@ final class TruncatedLogArchiveTest {
     void keptRecordsSurviveTheTruncationAndLaterAppends() throws IOException {
         NioFileStore store = new NioFileStore(root);
         try (LogDirectory directory = LogDirectory.open(store, "")) {
-            PartitionLog log = directory.createPartition(
-                    new TopicPartition("orders", 0),
-                    LogHarness.ID,
-                    FlushMode.COMMIT,
-                    LogConfig.DEFAULTS.withSegmentBytes(1_024));
+            PartitionLog log = directory
+                    .folders()
+                    .createPartition(
+                            new TopicPartition("orders", 0),
+                            LogHarness.ID,
+                            FlushMode.COMMIT,
+                            LogConfig.DEFAULTS.withSegmentBytes(1_024));
             for (int i = 0; i < 6; i++) {
                 log.appendAsLeader(Batches.of(1_000, "old".repeat(130)), 1, 1_000);
             }
@@ -44,7 +46,8 @@ final class TruncatedLogArchiveTest {
             log.abandon();
 
             store.rename(kept, "rescued-0");
-            PartitionLog rescued = directory.openPartition(new TopicPartition("rescued", 0), LogConfig.DEFAULTS, 1_000);
+            PartitionLog rescued =
+                    directory.opener().openPartition(new TopicPartition("rescued", 0), LogConfig.DEFAULTS, 1_000);
             assertThat(rescued.epochs()).containsExactly(new EpochStart(1, 1));
             assertThat(rescued.logEndOffset()).isEqualTo(6);
             rescued.abandon();
@@ -55,8 +58,9 @@ final class TruncatedLogArchiveTest {
     void theSegmentsOfAFollowerThatStartsOverStayReadableAndAreNotArchivedForAnOlderElection() throws IOException {
         NioFileStore store = new NioFileStore(root);
         try (LogDirectory directory = LogDirectory.open(store, "")) {
-            PartitionLog log =
-                    directory.createPartition(LogHarness.NAME, LogHarness.ID, FlushMode.COMMIT, LogHarness.SMALL);
+            PartitionLog log = directory
+                    .folders()
+                    .createPartition(LogHarness.NAME, LogHarness.ID, FlushMode.COMMIT, LogHarness.SMALL);
             for (int i = 0; i < 6; i++) {
                 log.appendAsLeader(Batches.of(1_000, "old".repeat(130)), 5, 1_000);
             }

@@ -44,7 +44,7 @@ final class DirectoryMoveCopies {
 
     /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
     CompletableFuture<Void> add(PartitionId id, TopicPartition name, ReplicaCheckpoint point) {
-        return storage.write(() -> directory.addCopy(name, id.topic(), point));
+        return storage.write(() -> directory.copies().add(name, id.topic(), point));
     }
 
     /** Deletes the complete copies of these replicas. */
@@ -56,7 +56,7 @@ final class DirectoryMoveCopies {
     void forEach(Predicate<PartitionId> isMeant, CopyStep step) {
         storage.unlessClosed(() -> {
             try {
-                for (InventoryEntry copy : directory.logs(LogFolder.State.COPY)) {
+                for (InventoryEntry copy : directory.inventory().entries(LogFolder.State.COPY)) {
                     if (copy.id().filter(isMeant).isPresent()) {
                         step.run(copy);
                     }
@@ -73,7 +73,7 @@ final class DirectoryMoveCopies {
 
     private void dropCopy(InventoryEntry copy) {
         try {
-            directory.deleteCopy(copy);
+            directory.copies().delete(copy);
             purger.begin();
         } catch (IOException failed) {
             failures.report(copy.id().orElseThrow(), copy.folder().partition(), failed);

@@ -103,7 +103,7 @@ final class DirectoryRecovery {
                             "{}: the metadata lists the unclaimed log {}, so it is used again",
                             name,
                             log.folder().name());
-                    found.open(entry, () -> directory.openReclaimed(entry, config, clock.wallMs()));
+                    found.open(entry, () -> directory.opener().openReclaimed(entry, config, clock.wallMs()));
                     Optional.ofNullable(found.logs().get(log.id())).ifPresent(opened -> inactiveLogs.add(name, opened));
                     names.add(name);
                 }
@@ -115,7 +115,7 @@ final class DirectoryRecovery {
     /** The newest comes first, so it gets the name. */
     private List<SetAsideLogs.Log> listedAgain(ReplicaAssignment place, ClusterImage image, RecoveredLogs found)
             throws IOException {
-        Set<PartitionId> missing = directory.missingLogs().stream()
+        Set<PartitionId> missing = directory.inventory().missing().stream()
                 .flatMap(log -> log.id().stream())
                 .collect(Collectors.toSet());
         return directory.setAsideLogs().known().stream()
@@ -132,6 +132,7 @@ final class DirectoryRecovery {
      */
     private boolean tryFree(TopicPartition name, ClusterImage image, RecoveredLogs found) throws IOException {
         Optional<PartitionId> unlisted = directory
+                .folders()
                 .find(name)
                 .flatMap(InventoryEntry::id)
                 .filter(id -> image.hostedPartition(id).isEmpty()
@@ -147,9 +148,9 @@ final class DirectoryRecovery {
                             name,
                             directory,
                             kept.name()));
-            directory.writeRemovals();
+            directory.folders().writeRemovals();
         }
-        return directory.find(name).isEmpty();
+        return directory.folders().find(name).isEmpty();
     }
 
     /** Throws while recovery may still change the folders of the directory. On the storage thread. */
@@ -161,7 +162,7 @@ final class DirectoryRecovery {
 
     /** Deletes the journals of earlier processes in the background, unless a folder relies on them. See {@link UnconfirmedLogWatch}. */
     void deleteFormerJournalsSoon() {
-        if (directory.hasFormerJournals()) {
+        if (directory.journals().hasFormer()) {
             storage.unlessClosed(() -> recoveryThreads.execute(this::deleteFormerJournals));
         }
     }

@@ -202,17 +202,19 @@ public final class DirectoryReplicaHost {
 
     private PartitionLog newLog(DesiredReplicaState spec) throws IOException {
         storage.requireOpen();
-        return directory.createPartition(
-                spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
+        return directory
+                .folders()
+                .createPartition(
+                        spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
     }
 
     private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             // A log with records runs even if it cannot be listed, so that retention can free a full disk.
             if (log.logEndOffset() == 0) {
-                directory.requireListed(spec.name());
+                directory.folders().requireListed(spec.name());
             }
-            long highWatermark = directory.highWatermark(spec.name());
+            long highWatermark = directory.checkpoints().highWatermark(spec.name());
             long firstNumber = registry.firstFollowNumber(spec.id());
             ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
@@ -265,7 +267,7 @@ public final class DirectoryReplicaHost {
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<ReplicaCheckpoint> release(ReplicaRuntime runtime) {
-        return closeReplica(runtime, () -> directory.writeCheckpoints(Map.of()));
+        return closeReplica(runtime, () -> directory.checkpoints().write(Map.of()));
     }
 
     private CompletableFuture<ReplicaCheckpoint> closeReplica(ReplicaRuntime runtime, FileIoTask.Step then) {
@@ -282,7 +284,7 @@ public final class DirectoryReplicaHost {
         releasing.remove(stopped);
         try {
             ReplicaCheckpoint point = stopped.storage().closeLog();
-            directory.putCheckpoint(stopped.topicPartition(), point);
+            directory.checkpoints().put(stopped.topicPartition(), point);
             then.run();
             return point;
         } catch (IOException failed) {
@@ -373,7 +375,8 @@ public final class DirectoryReplicaHost {
         Map<TopicPartition, ReplicaCheckpoint> points = new ConcurrentHashMap<>();
         return FileIoTask.supply(storage, () -> closeAll(points))
                 .thenCompose(Function.identity())
-                .thenCompose(closed -> FileIoTask.execute(storage, () -> directory.writeCheckpoints(points)));
+                .thenCompose(closed -> FileIoTask.execute(
+                        storage, () -> directory.checkpoints().write(points)));
     }
 
     private CompletableFuture<Void> closeAll(Map<TopicPartition, ReplicaCheckpoint> points) throws IOException {

@@ -74,16 +74,16 @@ final class InactiveLogs {
         storage.requireOpen();
         TopicPartition name = spec.name();
         TopicId topic = spec.id().topic();
-        Optional<InventoryEntry> copy = directory.findCopy(spec.id());
+        Optional<InventoryEntry> copy = directory.copies().find(spec.id());
         if (copy.isPresent()) {
             // The metadata points to this copy, so a log beside it is older.
             deleteNow(name, topic);
-            directory.promoteCopy(copy.get(), name);
+            directory.copies().promote(copy.get(), name);
         }
         if (open.containsKey(name) && open.get(name).topicId().equals(topic)) {
             return Optional.of(open.remove(name));
         }
-        Optional<InventoryEntry> found = directory.find(name);
+        Optional<InventoryEntry> found = directory.folders().find(name);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -91,8 +91,8 @@ final class InactiveLogs {
             throw new DirectoryReplicaHost.OtherTopicException();
         }
         PartitionLog log = abandoned.contains(name)
-                ? directory.openAbandoned(name, spec.log(), clock.wallMs())
-                : directory.openPartition(name, spec.log(), clock.wallMs());
+                ? directory.opener().openAbandoned(name, spec.log(), clock.wallMs())
+                : directory.opener().openPartition(name, spec.log(), clock.wallMs());
         abandoned.remove(name);
         logWarnings();
         return Optional.of(log);
@@ -107,7 +107,7 @@ final class InactiveLogs {
 
     /** Logs what the directory has noticed while it opened logs. */
     void logWarnings() {
-        directory.takeWarnings().forEach(warning -> LOG.warn("{}: {}", directory, warning));
+        directory.inventory().takeWarnings().forEach(warning -> LOG.warn("{}: {}", directory, warning));
     }
 
     /**
@@ -117,14 +117,14 @@ final class InactiveLogs {
         // The second step waits behind the first steps of all other deletions, so they share a write of the inventory.
         return storage.write(() -> {
                     abandonIfOpen(name);
-                    directory.unlist(name);
+                    directory.folders().unlist(name);
                 })
                 .thenCompose(unlisted -> storage.write(() -> deleteNow(name, topic)));
     }
 
     private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
         abandonIfOpen(name);
-        if (directory.deletePartition(name, topic)) {
+        if (directory.folders().deletePartition(name, topic)) {
             purger.begin();
             LOG.info("{} is deleted here, and its files are being removed in the background", name);
         }
@@ -143,6 +143,7 @@ final class InactiveLogs {
     CompletableFuture<Void> takeOutOfUse(TopicPartition name, PartitionId id, FileIoTask.Step setAside) {
         return storage.write(() -> {
                     if (directory
+                            .folders()
                             .find(name)
                             .flatMap(InventoryEntry::id)
                             .orElse(id)
@@ -153,7 +154,7 @@ final class InactiveLogs {
                         deleteNow(name, id.topic());
                     }
                 })
-                .thenCompose(removed -> storage.write(directory::writeRemovals));
+                .thenCompose(removed -> storage.write(directory.folders()::writeRemovals));
     }
 
     /** Gives a log another name. Its replica must have stopped. */
@@ -165,7 +166,7 @@ final class InactiveLogs {
         PartitionLog idle = open.remove(from);
         if (idle != null) {
             try {
-                directory.putCheckpoint(from, closeCleanly(idle));
+                directory.checkpoints().put(from, closeCleanly(idle));
             } catch (IOException failed) {
                 hasUnflushedLog = true;
                 idle.abandon();
@@ -174,8 +175,8 @@ final class InactiveLogs {
         }
         // No replica claims what a former topic has left under the new name.
         deleteNow(to, topic);
-        if (directory.find(from).isPresent()) {
-            directory.renamePartition(from, to);
+        if (directory.folders().find(from).isPresent()) {
+            directory.folders().renamePartition(from, to);
             if (abandoned.remove(from)) {
                 abandoned.add(to);
             }
@@ -187,7 +188,7 @@ final class InactiveLogs {
      * Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. Any thread.
      */
     ReplicaCheckpoint closeCleanly(PartitionLog log) throws IOException {
-        long highWatermark = directory.highWatermark(log.name());
+        long highWatermark = directory.checkpoints().highWatermark(log.name());
         log.closeCleanly();
         return new ReplicaCheckpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
     }

@@ -51,7 +51,7 @@ public final class LockedLogDirectory implements AutoCloseable {
                 throw new WrongLogDirectoryException(disk + " belongs to broker "
                         + identity.get().brokerId() + ", this is broker " + broker + " (broker.id)");
             }
-            if (identity.isEmpty() && directory.hasPartitions()) {
+            if (identity.isEmpty() && directory.folders().hasPartitions()) {
                 throw new WrongLogDirectoryException(
                         disk + " holds partitions, but no meta.properties that identifies their broker;"
                                 + " restore that file, or empty the directory to have it refilled from the other replicas");

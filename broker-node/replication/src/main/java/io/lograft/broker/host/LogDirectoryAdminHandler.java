@@ -66,9 +66,9 @@ public record LogDirectoryAdminHandler(
         long totalBytes = -1;
         long reservedBytes = 0;
         try {
-            usableBytes = host.storage().directory().usableBytes();
-            totalBytes = host.storage().directory().totalBytes();
-            reservedBytes = host.storage().directory().reservedBytes();
+            usableBytes = host.storage().directory().store().usableBytes();
+            totalBytes = host.storage().directory().store().totalBytes();
+            reservedBytes = host.storage().directory().store().reservedBytes();
         } catch (IOException unknown) {
             // Reported as -1. This failure does not take the directory offline.
             usableBytes = -1;

@@ -112,7 +112,7 @@ public final class MetadataCopyKeeper implements MetadataImageListener {
         }
         // A copy lists every log, unless an earlier version has created that. An earlier start may have set it aside.
         boolean hasUnknownLogs = (copy.isEmpty() && directory.store().exists(UnclaimedLogPreserver.FOLDER))
-                || directory.logs(LogFolder.State.IN_USE).stream()
+                || directory.inventory().entries(LogFolder.State.IN_USE).stream()
                         .flatMap(log -> log.id().stream())
                         .anyMatch(id -> image.hostedPartition(id).isEmpty()
                                 && copy.flatMap(copied -> copied.hostedPartition(id))

@@ -55,14 +55,15 @@ public record RecoveredLogs(
         RecoveredLogs found = new RecoveredLogs(
                 new ConcurrentSkipListMap<>(),
                 new ConcurrentSkipListMap<>(),
-                new ConcurrentLinkedQueue<>(directory.missingLogs()),
+                new ConcurrentLinkedQueue<>(directory.inventory().missing()),
                 new ConcurrentSkipListMap<>());
-        List<InventoryEntry> listed = new ArrayList<>(directory.logs(LogFolder.State.IN_USE));
-        listed.addAll(directory.logs(LogFolder.State.COPY));
+        List<InventoryEntry> listed = new ArrayList<>(directory.inventory().entries(LogFolder.State.IN_USE));
+        listed.addAll(directory.inventory().entries(LogFolder.State.COPY));
         return ParallelLogTaskRunner.run(
                         round,
                         listed,
-                        entry -> found.open(entry, () -> directory.openLog(entry.folder(), config, clock.wallMs())))
+                        entry -> found.open(
+                                entry, () -> directory.opener().openLog(entry.folder(), config, clock.wallMs())))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         found.logs.values().forEach(PartitionLog::abandon);
@@ -129,7 +130,8 @@ public record RecoveredLogs(
                 .flatMap(partition -> partition.replicas().stream())
                 .noneMatch(replica -> replica.directory().equals(storage.directoryId())));
         files.forEach((name, found) -> {
-            if (found.condition() == Condition.DAMAGED || storage.directory().wasRepaired(name)) {
+            if (found.condition() == Condition.DAMAGED
+                    || storage.directory().repairs().wasRepaired(name)) {
                 found.id().ifPresent(damaged::add);
             }
         });

@@ -122,7 +122,7 @@ final class ReplicaCheckpointWriter {
         Map<TopicPartition, ReplicaCheckpoint> points = new LinkedHashMap<>();
         collected.forEach((runtime, point) -> points.put(runtime.topicPartition(), point.join()));
         try {
-            directory.writeCheckpoints(points);
+            directory.checkpoints().write(points);
             collected.forEach((runtime, point) -> runtime.storage().checkpointed(point.join()));
             isCheckpointWaiting = false;
             done.complete(null);

@@ -124,7 +124,7 @@ public final class UnclaimedLogPreserver {
                 starts.put(log.name(), log.logStartOffset());
             }
         }
-        storage.directory().writeLogStartsIn(placeOf(image), starts);
+        storage.directory().checkpoints().writeLogStartsIn(placeOf(image), starts);
     }
 
     private static String placeOf(ClusterImage image) {
@@ -150,7 +150,8 @@ public final class UnclaimedLogPreserver {
         Map<String, PartitionId> logs = new TreeMap<>();
         for (LogFolder.State state : List.of(LogFolder.State.IN_USE, LogFolder.State.COPY)) {
             directory
-                    .logs(state)
+                    .inventory()
+                    .entries(state)
                     .forEach(log ->
                             log.id().ifPresent(id -> logs.put(log.folder().name(), id)));
         }

@@ -54,7 +54,7 @@ public final class UnconfirmedLogWatch {
                         log.id().filter(id -> isAwaited(id, host.id(), image)).isEmpty());
         if (hasGivenUp) {
             Set<InventoryEntry> left = Set.copyOf(logs.missing());
-            hosts.onOne(host, storage -> storage.directory().forgetMissingLogs(log -> !left.contains(log)));
+            hosts.onOne(host, storage -> storage.directory().folders().forgetMissingLogs(log -> !left.contains(log)));
         }
         if (logs.missing().isEmpty() && logs.present().isEmpty()) {
             directories.remove(host.id());

@@ -207,7 +207,7 @@ public final class FuzzedBroker implements AutoCloseable {
             directory.beginWriting();
             for (PartitionId id : List.of(LED, FOLLOWED, REFILLED, OFFSETS)) {
                 PartitionLog log =
-                        directory.createPartition(name(id), id.topic(), FlushMode.COMMIT, LogConfig.DEFAULTS);
+                        directory.folders().createPartition(name(id), id.topic(), FlushMode.COMMIT, LogConfig.DEFAULTS);
                 for (int i = 0; i < 2 && !id.equals(OFFSETS); i++) {
                     log.appendAsLeader(ByteBuffer.wrap(batch()), LEADER_EPOCH - 1, FuzzedLoop.NOW_MS);
                 }

@@ -221,7 +221,7 @@ final class HostFixture implements LogDirectoryControllerLink, ReplicaController
         if (isUnfenced) {
             hosts.onEach(storage -> {
                 storage.recordUnfenced("cluster", BROKER_EPOCH);
-                storage.directory().forgetMissingLogs(any -> true);
+                storage.directory().folders().forgetMissingLogs(any -> true);
             });
         }
         pass(0);

@@ -443,7 +443,7 @@ final class HostedReplicasTest {
         createInMetadata(OLD);
         stopAndHideTheLogEnd();
         try (LogDirectory directory = LogDirectory.open(broker.first.open(), "")) {
-            directory.repair(OLD.name(), 0);
+            directory.repairs().repair(OLD.name(), 0);
         }
         broker.start();
 

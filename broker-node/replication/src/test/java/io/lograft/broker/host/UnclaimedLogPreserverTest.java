@@ -65,7 +65,8 @@ final class UnclaimedLogPreserverTest {
     @Test
     void aLogIsKeptWithItsStart() throws IOException {
         try (LockedLogDirectory storage = LockedLogDirectory.open(HostFixture.SELF, disk)) {
-            PartitionLog log = storage.directory().createPartition(ORDERS, TOPIC, FlushMode.COMMIT, LogConfig.DEFAULTS);
+            PartitionLog log =
+                    storage.directory().folders().createPartition(ORDERS, TOPIC, FlushMode.COMMIT, LogConfig.DEFAULTS);
             log.startOver(40, 0, List.of());
             RecoveredLogs found =
                     new RecoveredLogs(Map.of(new PartitionId(TOPIC, 0), log), Map.of(), Set.of(), Map.of());
@@ -162,6 +163,7 @@ final class UnclaimedLogPreserverTest {
 
     private static void createLog(LockedLogDirectory storage) throws IOException {
         storage.directory()
+                .folders()
                 .createPartition(ORDERS, TOPIC, FlushMode.COMMIT, LogConfig.DEFAULTS)
                 .abandon();
     }

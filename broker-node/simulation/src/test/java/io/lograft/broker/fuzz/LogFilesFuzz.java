@@ -75,7 +75,7 @@ public final class LogFilesFuzz {
         LogDirectory directory = LogDirectory.open(store, "boot-1");
         directory.recordIdentity(new LogDirectory.Identity("c", "d", 1, 1));
         directory.beginWriting();
-        PartitionLog log = directory.createPartition(NAME, new TopicId(7, 9), FlushMode.COMMIT, CONFIG);
+        PartitionLog log = directory.folders().createPartition(NAME, new TopicId(7, 9), FlushMode.COMMIT, CONFIG);
         for (int i = 0; i < BATCHES; i++) {
             BatchBuilder builder = new BatchBuilder(1 << 10);
             builder.append(1000 + i, null, value(i));
@@ -103,8 +103,10 @@ public final class LogFilesFuzz {
     }
 
     private static void checkpoint(LogDirectory directory, PartitionLog log) throws IOException {
-        directory.writeCheckpoints(
-                Map.of(NAME, new ReplicaCheckpoint(log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
+        directory
+                .checkpoints()
+                .write(Map.of(
+                        NAME, new ReplicaCheckpoint(log.recoveryPoint(), log.logEndOffset(), log.logStartOffset())));
         log.recorded(log.recoveryPoint(), log.logStartOffset());
     }
 
@@ -122,10 +124,10 @@ public final class LogFilesFuzz {
     private static void readAll(FaultyFileStore store) throws IOException {
         LogDirectory directory = LogDirectory.open(store, "boot-1");
         directory.beginWriting();
-        if (directory.find(NAME).isEmpty()) {
+        if (directory.folders().find(NAME).isEmpty()) {
             return;
         }
-        PartitionLog log = directory.openPartition(NAME, CONFIG, 2000);
+        PartitionLog log = directory.opener().openPartition(NAME, CONFIG, 2000);
         long offset = log.logStartOffset();
         FuzzChecks.check(log.logEndOffset() <= BATCHES || offset > 0, "the log ends at " + log.logEndOffset());
         while (offset < log.logEndOffset()) {

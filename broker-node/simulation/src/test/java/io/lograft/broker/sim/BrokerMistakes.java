@@ -120,8 +120,9 @@ final class BrokerMistakes {
         String label = name + "/partition.metadata";
         if (files.exists(label)) {
             try (LogDirectory other = LogDirectory.open(new FaultyFileStore(), "")) {
-                other.createPartition(
-                        name, spec.id().topic(), spec.configuration().flushMode(), spec.log());
+                other.folders()
+                        .createPartition(
+                                name, spec.id().topic(), spec.configuration().flushMode(), spec.log());
                 AtomicFileIo.replace(files, label, AtomicFileIo.read(other.store(), label));
             }
         }

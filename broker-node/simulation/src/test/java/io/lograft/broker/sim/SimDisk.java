@@ -278,11 +278,15 @@ public final class SimDisk implements ConfiguredLogDirectory {
         String directory = partition.toString();
         files.clearFault();
         try (LogDirectory logs = LogDirectory.open(withoutLock(files), "")) {
-            InventoryEntry.Offsets before = logs.find(partition).orElseThrow().offsets();
-            logs.writeCheckpoints(Map.of(
-                    partition,
-                    new ReplicaCheckpoint(
-                            new RecoveryPoint(bases.getFirst(), 0), before.highWatermark(), before.logStartOffset())));
+            InventoryEntry.Offsets before =
+                    logs.folders().find(partition).orElseThrow().offsets();
+            logs.checkpoints()
+                    .write(Map.of(
+                            partition,
+                            new ReplicaCheckpoint(
+                                    new RecoveryPoint(bases.getFirst(), 0),
+                                    before.highWatermark(),
+                                    before.logStartOffset())));
         }
         for (long base : bases) {
             files.delete(path(directory, base, ".log"));
@@ -293,7 +297,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
     /** Returns the offsets that a start would find for the log in this folder. */
     public Optional<InventoryEntry.Offsets> checkpointed(String folder) throws IOException {
         try (LogDirectory logs = LogDirectory.open(withoutLock(files), "")) {
-            return logs.logs(LogFolder.State.IN_USE).stream()
+            return logs.inventory().entries(LogFolder.State.IN_USE).stream()
                     .filter(log -> log.folder().name().equals(folder))
                     .map(InventoryEntry::offsets)
                     .findFirst();

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * <p>A directory of Lograft 0.6.0 or earlier has its inventory in {@link CheckpointsByName}. The first write converts it to
  * an {@link InventoryFile}, and a mark in {@code meta.properties} commits that. No folder is renamed before.
  */
-final class LogInventory {
+public final class LogInventory {
     /** Up to this many logs, the view by name follows each checkpoint. */
     private static final int SMALL_VIEW_ENTRIES = 1_000;
 
@@ -175,7 +175,8 @@ final class LogInventory {
 
     // ---- reading
 
-    synchronized List<InventoryEntry> entries(LogFolder.State state) throws IOException {
+    /** Returns the logs in this state, also those that may not open. */
+    public synchronized List<InventoryEntry> entries(LogFolder.State state) throws IOException {
         survey();
         return List.copyOf(present.get(state).values());
     }
@@ -192,7 +193,8 @@ final class LogInventory {
         return Optional.ofNullable(present.get(folder.state()).get(folder.name()));
     }
 
-    synchronized List<InventoryEntry> missing() throws IOException {
+    /** Returns the logs and copies that were listed at startup, but had no folder. Their records are lost. */
+    public synchronized List<InventoryEntry> missing() throws IOException {
         survey();
         return List.copyOf(missing);
     }
@@ -207,7 +209,8 @@ final class LogInventory {
         warnings.add(warning);
     }
 
-    synchronized List<String> takeWarnings() {
+    /** Returns the damage that the directory has mended by itself since the last call, for the broker's log. */
+    public synchronized List<String> takeWarnings() {
         List<String> taken = List.copyOf(warnings);
         warnings.clear();
         return taken;

@@ -83,7 +83,7 @@ public final class SetAsideLogs {
     /**
      * Sets a closed or abandoned log aside for this reason, durably, and returns its new folder, or empty if it had none.
      * It may be set aside already. A log in use is unlisted last, because its recovery point may be the only proof of its
-     * damage. So {@link LogDirectory#writeRemovals} must follow.
+     * damage. So {@link LogFolders#writeRemovals} must follow.
      */
     public Optional<LogFolder> add(LogFolder folder, TopicId topic, LogFolder.State reason, long wallMs)
             throws IOException {

@@ -110,15 +110,15 @@ final class InventoryCrashTest {
             isExcused = entry -> false;
             TopicPartition name = NAMES.get(random.nextInt(NAMES.size()));
             TopicId topic = TOPICS.get(random.nextInt(TOPICS.size()));
-            Optional<InventoryEntry> holder = directory.find(name);
+            Optional<InventoryEntry> holder = directory.folders().find(name);
             Optional<InventoryEntry> log = logOf(topic);
             if (holder.isPresent()) {
                 change(name, holder.get().topic().orElseThrow());
             } else if (log.isPresent()) {
                 if (log.get().state() == LogFolder.State.COPY) {
-                    directory.promoteCopy(log.get(), name);
+                    directory.copies().promote(log.get(), name);
                 } else {
-                    directory.renamePartition(log.get().folder().partition(), name);
+                    directory.folders().renamePartition(log.get().folder().partition(), name);
                 }
             } else {
                 add(name, topic);
@@ -129,9 +129,10 @@ final class InventoryCrashTest {
             if (random.nextBoolean()) {
                 checkpoints.put(topic, Set.of(0L));
                 directory
+                        .folders()
                         .createPartition(name, topic, FlushMode.COMMIT, LogConfig.DEFAULTS)
                         .abandon();
-                directory.requireListed(name);
+                directory.folders().requireListed(name);
             } else {
                 checkpoints.put(topic, Set.of(0L, ++lastOffset));
                 String copy = LogFolder.ofCopy(name, topic).name();
@@ -139,7 +140,7 @@ final class InventoryCrashTest {
                 disk.syncDirectory(copy + "-new");
                 disk.rename(copy + "-new", copy);
                 disk.syncDirectory("");
-                directory.addCopy(name, topic, checkpointAt(lastOffset));
+                directory.copies().add(name, topic, checkpointAt(lastOffset));
                 checkpoints.put(topic, Set.of(lastOffset));
             }
             durable.add(topic);
@@ -150,18 +151,18 @@ final class InventoryCrashTest {
                 case 0 -> {
                     durable.remove(topic);
                     allow(topic, 0);
-                    directory.deletePartition(name, topic);
+                    directory.folders().deletePartition(name, topic);
                 }
                 case 1 -> {
                     durable.remove(topic);
                     isExcused = entry -> entry.folder().partition().equals(name)
                             || entry.topic().equals(Optional.of(topic));
                     directory.setAsideLogs().add(LogFolder.inUse(name), topic, LogFolder.State.REMOVED, 0);
-                    directory.writeRemovals();
+                    directory.folders().writeRemovals();
                 }
                 default -> {
                     allow(topic, ++lastOffset);
-                    directory.writeCheckpoints(Map.of(name, checkpointAt(lastOffset)));
+                    directory.checkpoints().write(Map.of(name, checkpointAt(lastOffset)));
                     // A replica does this once its checkpoint is written.
                     disk.delete(name + "/truncation-point");
                     disk.syncDirectory(name.toString());
@@ -182,7 +183,7 @@ final class InventoryCrashTest {
             directory = LogDirectory.open(disk, "boot");
             directory.beginWriting();
 
-            List<InventoryEntry> missing = directory.missingLogs();
+            List<InventoryEntry> missing = directory.inventory().missing();
             if (lost.isPresent()) {
                 assertThat(missing).as(when).anyMatch(entry -> entry.topic().equals(lost));
             }
@@ -191,7 +192,7 @@ final class InventoryCrashTest {
                     .allMatch(isExcused.or(
                             entry -> lost.isPresent() && entry.topic().equals(lost)));
             directory.lossesReported();
-            directory.forgetMissingLogs(any -> true);
+            directory.folders().forgetMissingLogs(any -> true);
             for (TopicId topic : TOPICS) {
                 check(topic, when);
             }
@@ -202,11 +203,13 @@ final class InventoryCrashTest {
             assertThat(log.isPresent() || !durable.contains(topic)).as(when).isTrue();
             if (log.isPresent() && !durable.contains(topic) && log.get().state() == LogFolder.State.COPY) {
                 // The metadata does not point to a copy that may lack its checkpoint.
-                directory.deleteCopy(log.get());
+                directory.copies().delete(log.get());
             } else if (log.isPresent()) {
                 long highWatermark = log.get().state() == LogFolder.State.COPY
                         ? log.get().offsets().highWatermark()
-                        : directory.highWatermark(log.get().folder().partition());
+                        : directory
+                                .checkpoints()
+                                .highWatermark(log.get().folder().partition());
                 assertThat(highWatermark).as(when).isIn(checkpoints.get(topic));
                 durable.add(topic);
             }
@@ -245,8 +248,8 @@ final class InventoryCrashTest {
 
         private Optional<InventoryEntry> logOf(TopicId topic) throws IOException {
             return Stream.concat(
-                            directory.logs(LogFolder.State.IN_USE).stream(),
-                            directory.logs(LogFolder.State.COPY).stream())
+                            directory.inventory().entries(LogFolder.State.IN_USE).stream(),
+                            directory.inventory().entries(LogFolder.State.COPY).stream())
                     .filter(log -> log.topic().equals(Optional.of(topic)))
                     .findFirst();
         }

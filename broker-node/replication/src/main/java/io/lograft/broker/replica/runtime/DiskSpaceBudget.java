@@ -37,12 +37,12 @@ public final class DiskSpaceBudget {
     /** Measures the directory's free space, and logs when writes start or stop being refused. */
     public void measure(LogDirectory directory) {
         try {
-            if (measured(directory.usableBytes(), directory.totalBytes())) {
+            if (measured(directory.store().usableBytes(), directory.store().totalBytes())) {
                 LOG.warn(
                         "{} has {} of {} bytes left: {}",
                         directory,
-                        directory.usableBytes(),
-                        directory.totalBytes(),
+                        directory.store().usableBytes(),
+                        directory.store().totalBytes(),
                         isFull
                                 ? "writes are refused until there is space, reads continue"
                                 : "records are accepted again");

@@ -59,8 +59,8 @@ public final class JournalFlushBatcher {
 
     /** Opens the journal. Must be called once, before the directory's replicas start. */
     public void begin(LogDirectory directory) throws IOException {
-        journal = directory.beginJournal(config.sizeBytes());
-        if (directory.hasTooManyJournals()) {
+        journal = directory.journals().begin(config.sizeBytes());
+        if (directory.journals().hasTooMany()) {
             LOG.warn(
                     "{} keeps the journals of many crashes, so each log has its own fsyncs until the next start",
                     directory);
