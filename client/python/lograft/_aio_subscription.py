@@ -15,6 +15,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 from . import _subscription
 from ._handling import CALLED_BY, check_handler, check_result, finished, let_tasks_begin, may_tasks_wait
 from ._records import Message, Partition, Record
+from ._subscription_state import State
 from ._thread_pool import ThreadPool, run_into
 
 _P = ParamSpec("_P")
@@ -66,11 +67,11 @@ class Subscription:
         await self.close()
 
     def __aiter__(self) -> AsyncGenerator[Record, None]:
-        return self._iterate(1, operator.itemgetter(0))
+        return self._iterate(State.ITERATING, 1, operator.itemgetter(0))
 
     def batches(self, max_records: int = 500) -> AsyncGenerator[list[Record], None]:
         """As :meth:`lograft.Subscription.batches`."""
-        return self._iterate(max_records, list)
+        return self._iterate(State.ITERATING, max_records, list)
 
     async def process(self, handler: Callable[[Record], object]) -> None:
         """As :meth:`lograft.Subscription.process`. The handler may be async."""
@@ -80,15 +81,14 @@ class Subscription:
                 await _handled(handler(record))
 
         check_handler(handler)
-        await self._process(aiter(self), traced)
+        await self._process(self._iterate(State.HANDLING, 1, operator.itemgetter(0)), traced)
 
     async def process_batches(self, handler: Callable[[list[Record]], object], *, max_records: int = 500) -> None:
         """As :meth:`lograft.Subscription.process_batches`. The handler may be async."""
         check_handler(handler)
-        await self._process(self.batches(max_records), lambda records: _handled(handler(records)))
+        await self._process(self._iterate(State.HANDLING, max_records, list), lambda records: _handled(handler(records)))
 
     async def _process(self, items: AsyncGenerator[_T, None], handle: Callable[[_T], Awaitable[None]]) -> None:
-        self._blocking._has_handler = True
         async with contextlib.aclosing(items):
             async for item in items:
                 called_by = CALLED_BY.set(self)
@@ -187,10 +187,10 @@ class Subscription:
             self._thread.finish()
         return self._closing
 
-    def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> AsyncGenerator[_T, None]:
+    def _iterate(self, state: State, max_records: int, present: Callable[[list[Record]], _T]) -> AsyncGenerator[_T, None]:
         async def iterate() -> AsyncGenerator[_T, None]:
             blocking, turn_ends = self._blocking, 0.0
-            batches = blocking.batches(max_records)
+            batches = blocking._iterate(state, max_records, list)
             none: list[Record] = []
             try:
                 while True:

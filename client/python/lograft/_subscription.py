@@ -22,6 +22,7 @@ from ._records import Partition, Record, epoch_ms
 from ._shield import shielded
 from ._stage import Stage, Transformation
 from ._subscribe_stream import SubscribeStream
+from ._subscription_state import State
 from ._timeouts import DEFAULT_TIMEOUTS, Pace
 from ._topic_changes import TopicChanges
 from ._tracing import processing
@@ -79,13 +80,12 @@ class Subscription:
         self._taken_at = 0.0
         self._idle_since: float | None = None
         self._owner: threading.Thread | None = None
-        self._is_looping = False
-        """True from the start of an iteration or a transformation to its end."""
+        self._state = State.POLLING
+        """Changes by single assignments, so that an interrupt cannot leave half a transition."""
         self._is_inside = False
         """True while the owner is in a call of this class, which a callback or a signal handler may interrupt."""
-        self._has_looped = self._has_handler = False
         self._is_stopped = False
-        self._is_end_polled = False
+        """Any thread and any signal handler may set it, in any state. It is never cleared."""
 
     def __enter__(self) -> "Subscription":
         return self
@@ -94,11 +94,11 @@ class Subscription:
         self.close()
 
     def __iter__(self) -> Iterator[Record]:
-        return self._iterate(1, operator.itemgetter(0))
+        return self._iterate(State.ITERATING, 1, operator.itemgetter(0))
 
     def batches(self, max_records: int = 500) -> Iterator[list[Record]]:
         """Iterates over lists of records. A list counts as handled when you ask for the next one."""
-        return self._iterate(max_records, list)
+        return self._iterate(State.ITERATING, max_records, list)
 
     def process(self, handler: Callable[[Record], object]) -> None:
         """Calls the handler for each record, until the subscription ends. Only its return confirms the record.
@@ -119,14 +119,14 @@ class Subscription:
         reason, the next one raises ValueError.
         """
         _check_count(max_records)
-        if self._is_looping or self._is_inside:
+        if self._state.is_looping or self._is_inside:
             raise ValueError("poll is not called in a loop over the subscription, or in a callback")
-        if self._is_end_polled:
+        if self._state.is_end_polled:
             raise ValueError(POLLED_AFTER_END)
         self._owner = threading.current_thread()
         try:
             if not self._next(max_records, time.monotonic() + timeout) and self._is_stopped:
-                self._is_end_polled = True
+                self._state = self._state.after_end_is_polled()
                 self.close()
             return list(self._current)
         except BaseException:
@@ -155,7 +155,7 @@ class Subscription:
             raise ValueError("a subscription is read only once; subscribe again")
         self._start.transactional = True
         chosen_id = f"{self._start.group}-{uuid.uuid4()}" if transactional_id is None else transactional_id
-        self._run_loop(lambda: Stage(self, function).run(chosen_id, max_records))
+        self._run_loop(State.TRANSFORMING, lambda: Stage(self, function).run(chosen_id, max_records))
 
     def trace(self, record: Record) -> contextlib.AbstractContextManager[None]:
         """For a `with` around your work on a record, which then continues its trace. Does nothing without OpenTelemetry."""
@@ -253,7 +253,7 @@ class Subscription:
         """True if a callback or a signal handler has interrupted this thread's reading, and so cannot wait for its end."""
         if not self._is_owner():
             return self._is_inside and CALLED_BY.get() is self  # An async handler runs on a thread of its own.
-        return self._is_inside or ((self._is_looping or bool(self._current)) and _process.is_in_signal_handler())
+        return self._is_inside or ((self._state.is_looping or bool(self._current)) and _process.is_in_signal_handler())
 
     def _is_busy(self) -> bool:
         """True while another thread reads. One that has outlasted the poll interval may never come back."""
@@ -261,7 +261,7 @@ class Subscription:
         if owner is None or owner is threading.current_thread() or not owner.is_alive():
             return False
         is_in_time = time.monotonic() - self._taken_at < min(self._pace.interval, DEFAULT_TIMEOUTS["max_poll_interval"])
-        return self._is_inside or (is_in_time and not self.has_ended and (self._is_looping or bool(self._current)))
+        return self._is_inside or (is_in_time and not self.has_ended and (self._state.is_looping or bool(self._current)))
 
     def _commit_handled(self, timeout: float) -> None:
         """Commits without the current record, if this thread may do so now. The end of the loop reports a failure."""
@@ -273,12 +273,13 @@ class Subscription:
         """Undoes the last poll, whose result has not reached the application."""
         self._reading.put_back(self._current)
         self._current, self._taken_count = [], 0
-        self._is_end_polled = self._sends.is_open = False
+        self._sends.is_open = False
+        self._state = self._state.after_poll_is_cancelled()
 
-    def _iterate(self, max_records: int, present: Callable[[list[Record]], _T]) -> Generator[_T, None, None]:
+    def _iterate(self, state: State, max_records: int, present: Callable[[list[Record]], _T]) -> Generator[_T, None, None]:
         """The loop also ends in the `try`, so that an interrupt at that point leads to a second attempt."""
         _check_count(max_records)
-        self._begin_loop()
+        self._begin_loop(state)
         try:
             while records := self._next(max_records):
                 yield present(records)
@@ -287,9 +288,9 @@ class Subscription:
             self._end_loop()
             raise
 
-    def _run_loop(self, loop: Callable[[], None]) -> None:
+    def _run_loop(self, state: State, loop: Callable[[], None]) -> None:
         """As :meth:`_iterate`, for a loop that calls the application. Closing from there lets the current call finish."""
-        self._begin_loop()
+        self._begin_loop(state)
         try:
             self._inside(loop)
             self._end_loop()
@@ -297,17 +298,17 @@ class Subscription:
             self._end_loop()
             raise
 
-    def _begin_loop(self) -> None:
-        if self._has_looped:
-            raise ValueError("a subscription is read only once; subscribe again")
+    def _begin_loop(self, state: State) -> None:
+        begun = self._state.after_loop_begins(state)
         self._owner = threading.current_thread()
-        self._has_looped = self._is_looping = True
+        self._state = begun
 
     def _end_loop(self) -> None:
+        ended = self._state.after_loop_ends()  # A call in the `finally` could be interrupted.
         try:
             self.close()
         finally:
-            self._is_looping = False
+            self._state = ended
 
     def _process(self, handling: Handling, max_records: int | None) -> None:
         """:param max_records: None for a handler of single records."""
@@ -317,10 +318,9 @@ class Subscription:
                 with self.trace(records[0]) if max_records is None else contextlib.nullcontext():
                     handling.call(records[0] if max_records is None else list(records))
 
-        self._has_handler = True
         called_by = CALLED_BY.set(self)
         try:
-            self._run_loop(loop)
+            self._run_loop(State.HANDLING, loop)
         finally:
             CALLED_BY.reset(called_by)
             handling.close()
@@ -413,7 +413,7 @@ class Subscription:
             raise failure
 
     def _commit(self, stream: SubscribeStream) -> None:
-        if not self._has_handler:
+        if not self._state.has_handler:
             self._mark_handled()
         self._reading.await_sends()
         try:

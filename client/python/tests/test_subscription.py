@@ -140,6 +140,31 @@ class SubscriptionTest(unittest.TestCase):
 
         self.assertEqual([each for each in connection.links[0].requests if each.HasField("commit")][-1], commit(2))
 
+    def test_a_second_loop_is_refused_and_leaves_the_first_as_it_is(self):
+        connection = ScriptedConnection(sends(records(0, 1)))
+        with_group = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"], group="billing"))
+
+        with mock.patch("lograft._subscribe_stream.SubscribeStream.await_commits"):
+            for _ in with_group:
+                self.assertRaisesRegex(ValueError, "read only once", with_group.process, print)
+                self.assertRaisesRegex(ValueError, "not called in a loop", with_group.poll)
+                with_group.commit()
+                break
+        with_group.close()
+
+        self.assertEqual([each for each in connection.links[0].requests if each.HasField("commit")][-1:], [commit(1)])
+
+    def test_the_end_is_polled_once_and_one_loop_runs_in_either_order(self):
+        for calls in ([Subscription.poll, list], [list, Subscription.poll]):
+            with self.subTest(calls=calls):
+                stopped = Subscription(ScriptedConnection(), log.SubscribeRequest.Start(topics=["orders"]))
+                stopped.stop()
+
+                self.assertEqual([call(stopped) for call in calls], [[], []])
+
+                self.assertRaisesRegex(ValueError, "has ended", stopped.poll)
+                self.assertRaisesRegex(ValueError, "read only once", list, stopped)
+
     def test_without_a_group_the_next_stream_begins_after_the_last_handled_record(self):
         connection = ScriptedConnection(dies_at_the_credit, sends(records(2)))
         alone = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"]))
