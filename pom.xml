@@ -19,6 +19,7 @@
     <module>client/shaded</module>
     <module>client/testcontainers</module>
     <module>broker-node</module>
+    <module>options</module>
     <module>cli</module>
     <module>tables</module>
     <module>bench</module>

@@ -47,8 +47,9 @@ final class ClassNamesTest {
     /** Returns this folder of each module that has it. */
     static List<Path> sourceRoots(String folder) throws IOException {
         try (Stream<Path> top = Files.list(Shell.ROOT);
-                Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"))) {
-            return Stream.concat(top, broker)
+                Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"));
+                Stream<Path> options = Files.list(Shell.ROOT.resolve("options"))) {
+            return Stream.concat(top, Stream.concat(broker, options))
                     .map(module -> module.resolve(folder))
                     .filter(Files::isDirectory)
                     .toList();

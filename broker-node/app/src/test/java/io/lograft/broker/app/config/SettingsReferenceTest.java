@@ -58,7 +58,7 @@ final class SettingsReferenceTest {
                 .map(key -> '"' + key + '"')
                 .toList();
         Map<String, List<String>> places = new TreeMap<>();
-        for (String module : List.of("../../raft-metadata", "..")) {
+        for (String module : List.of("../../raft-metadata", "..", "../../options")) {
             try (Stream<Path> files = Files.walk(Path.of(module))) {
                 for (Path file : files.filter(path -> path.toString().matches(".*/src/main/java/.*\\.java"))
                         .toList()) {

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.lograft</groupId>
-    <artifactId>lograft-broker</artifactId>
+    <artifactId>lograft-options</artifactId>
     <version>0.9.0-SNAPSHOT</version>
   </parent>
   <artifactId>lograft-broker-schemas</artifactId>
