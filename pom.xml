@@ -19,6 +19,7 @@
     <module>client/shaded</module>
     <module>client/testcontainers</module>
     <module>broker-node</module>
+    <module>commands</module>
     <module>options</module>
     <module>cli</module>
     <module>tables</module>
@@ -159,7 +160,6 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><version>${project.version}</version></dependency>
@@ -167,6 +167,8 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

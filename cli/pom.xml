@@ -19,18 +19,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId></dependency>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- For the files of apply and export. -->
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <!-- For the commands that issue certificates. -->
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <!-- For Kafka's tools, which read its client settings and send its admin requests. -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
   </dependencies>
 
   <build>

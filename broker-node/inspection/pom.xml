@@ -13,7 +13,6 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId></dependency>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-schemas</artifactId></dependency>
   </dependencies>
 
   <profiles>

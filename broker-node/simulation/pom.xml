@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <profiles>

@@ -7,12 +7,12 @@
     <artifactId>lograft-options</artifactId>
     <version>0.9.0-SNAPSHOT</version>
   </parent>
-  <artifactId>lograft-broker-schemas</artifactId>
-  <name>Lograft broker: schemas</name>
+  <artifactId>lograft-schemas</artifactId>
+  <name>Lograft option: schemas</name>
   <description>The schema registry, with Avro, Protobuf and JSON Schema.</description>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
@@ -24,6 +24,8 @@
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <dependencies>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * What the compiler cannot hold. It holds the order of the modules. These rules keep the cores pure, the libraries in
- * their places, and the packages of one module apart.
+ * their places, and the packages of one module apart. They are in this module because it has all options.
  */
 @ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.broker", importOptions = WithoutTests.class)
@@ -89,6 +89,7 @@ final class BrokerArchitectureTest {
             .onlyDependOnClassesThat(VALUES.or(JavaClass.Predicates.resideInAnyPackage(
                     ROOT + "schema.registry",
                     ROOT + "schema.format..",
+                    ROOT + "decode",
                     "org.pcollections",
                     ROOT + "text",
                     "com.fasterxml.jackson.databind..",

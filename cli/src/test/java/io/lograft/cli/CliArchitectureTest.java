@@ -20,12 +20,13 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import java.util.ServiceLoader;
 
-/** What the packages of the command line may use: {@code cli → broker-node → client → proto}. */
+/** What the packages of the command line may use: {@code cli → options → commands → broker-node → client → proto}. */
 @ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";
     private static final String SCHEMA = "io.lograft.broker..schema..";
+    private static final String DECODE = "io.lograft.broker.decode";
     private static final String TEXT = "io.lograft.broker.text";
     private static final DescribedPredicate<JavaClass> FEATURE = JavaClass.Predicates.equivalentTo(Feature.class);
 
@@ -47,10 +48,12 @@ final class CliArchitectureTest {
                     "io.lograft.cli.planning",
                     "io.lograft.cli.apply..", // Its own rules below are stricter.
                     "io.lograft.cli.migration.files")
+            .and()
+            .doNotBelongToAnyOf(CliExtension.class)
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
                     .and(JavaClass.Predicates.resideOutsideOfPackages(
-                            REPORT, TEXT, SCHEMA, "io.lograft.broker.app.logging")));
+                            REPORT, TEXT, SCHEMA, DECODE, "io.lograft.broker.app.logging")));
 
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
@@ -70,12 +73,16 @@ final class CliArchitectureTest {
                     "io.lograft.cli.remote",
                     "io.lograft.cli.topic",
                     "io.lograft.cli.transaction")
+            .and()
+            .doNotBelongToAnyOf(CliExtension.class)
             .should()
             .onlyDependOnClassesThat(FEATURE.or(JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.cli..",
+                    "io.lograft.options",
                     REPORT,
                     TEXT,
                     SCHEMA,
+                    DECODE,
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.client.queue",
@@ -123,6 +130,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.topic",
                     REPORT,
                     SCHEMA,
+                    DECODE,
                     "io.lograft.access",
                     "io.lograft.client",
                     "io.lograft.client.group",

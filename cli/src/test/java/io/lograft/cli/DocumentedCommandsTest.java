@@ -74,7 +74,7 @@ class DocumentedCommandsTest {
     void examplesOfTheHelpAreUnderstood() {
         int count = 0;
         for (Object noun :
-                Main.nouns().values().stream().map(noun -> noun.get()).toList()) {
+                Main.catalog().nouns().values().stream().map(noun -> noun.get()).toList()) {
             count += examples(new CommandLine(noun));
         }
         assertThat(count).isGreaterThan(8);

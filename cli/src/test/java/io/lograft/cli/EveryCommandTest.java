@@ -303,7 +303,7 @@ class EveryCommandTest {
     @Tag("slow")
     void noCommandIsLeftOut() {
         Set<String> all = new TreeSet<>();
-        Main.nouns().forEach((noun, command) -> addVerbs(noun, new CommandLine(command.get()), all));
+        Main.catalog().nouns().forEach((noun, command) -> addVerbs(noun, new CommandLine(command.get()), all));
         Set<String> tested = new TreeSet<>();
         rows().forEach(row ->
                 tested.add(Main.parse(row.line.replace("PORT", "1").split(" ", -1))

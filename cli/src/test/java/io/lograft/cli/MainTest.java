@@ -141,7 +141,8 @@ class MainTest {
     @Test
     void anEmptyVariableIsNone() {
         for (String empty : new String[] {"", " "}) {
-            assertThat(new Main(Map.of("LOGRAFT_BOOTSTRAP", empty), null, null, null)
+            assertThat(new RootCommand(
+                                    CommandCatalog.of(List.of()), Map.of("LOGRAFT_BOOTSTRAP", empty), null, null, null)
                             .context()
                             .bootstrap())
                     .isEqualTo("localhost:7400");

@@ -34,7 +34,7 @@ final class SupportedVersionCheckTest {
                     new PrintStream(err, true, StandardCharsets.UTF_8));
 
             String printed = err.toString(StandardCharsets.UTF_8);
-            assertThat(status).as(printed).isEqualTo(isRefused ? Main.FAILED : Main.DONE);
+            assertThat(status).as(printed).isEqualTo(isRefused ? RootCommand.FAILED : RootCommand.DONE);
             assertThat(printed.contains("needs metadata version 10, and the cluster has 9"))
                     .as(printed)
                     .isEqualTo(isRefused);

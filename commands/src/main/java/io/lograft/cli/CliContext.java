@@ -19,6 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * The global options and output streams of a CLI command, and its way to connect to the cluster.
  *
+ * @param catalog the commands and options of this command line
  * @param connection selects the cluster
  * @param credentialsOverride credentials that override those in {@link #security}
  * @param format the output format
@@ -29,6 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param beforeConnecting prints notes about the cluster and the credentials
  */
 public record CliContext(
+        CommandCatalog catalog,
         CliConnectionResolver connection,
         Optional<Credentials> credentialsOverride,
         OutputFormat format,
@@ -42,7 +44,7 @@ public record CliContext(
 
     /** The context of a command, from its {@code @Spec CommandSpec}. */
     public static CliContext of(CommandSpec spec) {
-        return ((Main) spec.root().userObject()).context();
+        return ((RootCommand) spec.root().userObject()).context();
     }
 
     /** Returns the bootstrap brokers, as {@code HOST:PORT,…}. */

@@ -1,6 +1,6 @@
 package io.lograft.cli;
 
-import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.schema.ExternalRegistryAddress;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -17,7 +17,7 @@ public record CliSchemaRegistryLocator(Optional<String> urls, Optional<Path> sec
     private static final String SETTING = "schema.registry.url";
 
     /** Returns the external registry, or empty if the cluster's built-in registry applies. */
-    public Optional<SchemaRegistryHttpClient> externalRegistry(CliContext context, Lograft cluster) {
+    public Optional<ExternalRegistryAddress> externalRegistry(CliContext context, Lograft cluster) {
         Optional<String> chosen = urls.or(
                         () -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
                                 .filter(variable -> !variable.isBlank()))
@@ -25,7 +25,7 @@ public record CliSchemaRegistryLocator(Optional<String> urls, Optional<Path> sec
         if (chosen.isEmpty() && securityDirectory.isPresent()) {
             throw new CliFailure(CliFailure.USAGE, "--schema-registry-security needs --schema-registry URL");
         }
-        return chosen.map(other -> new SchemaRegistryHttpClient(addresses(other), securityDirectory));
+        return chosen.map(other -> new ExternalRegistryAddress(addresses(other), securityDirectory));
     }
 
     private static List<SchemaRegistryUrl> addresses(String urls) {

@@ -21,6 +21,6 @@ final class CompletionCommand implements Callable<Integer> {
         String script = AutoComplete.bash("lograft", spec.root().commandLine());
         record Completion(String script) {}
         context.print(CliCommandResult.of(new Completion(script), out -> out.print(script)));
-        return Main.DONE;
+        return RootCommand.DONE;
     }
 }

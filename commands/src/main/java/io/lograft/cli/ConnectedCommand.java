@@ -22,7 +22,7 @@ public abstract class ConnectedCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             context.print(run(context, cluster));
-            return Main.DONE;
+            return RootCommand.DONE;
         }
     }
 

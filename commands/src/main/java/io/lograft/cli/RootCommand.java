@@ -1,47 +1,19 @@
 package io.lograft.cli;
 
 import io.lograft.broker.text.TerminalEscaper;
-import io.lograft.cli.apply.ApplyCommand;
-import io.lograft.cli.apply.ExportCommand;
-import io.lograft.cli.cluster.BrokerCommand;
-import io.lograft.cli.cluster.ClusterCommand;
-import io.lograft.cli.consume.ConsumeCommand;
-import io.lograft.cli.diagnostics.ClientConnectionsCommand;
-import io.lograft.cli.diagnostics.DebugCommand;
-import io.lograft.cli.group.GroupCommand;
-import io.lograft.cli.kubernetes.KubernetesCommand;
-import io.lograft.cli.local.LocalClusterCommand;
-import io.lograft.cli.log.LogCommand;
-import io.lograft.cli.metadata.MetadataQuorumCommand;
-import io.lograft.cli.migration.KafkaMigrationCommand;
-import io.lograft.cli.mirror.MirrorCommand;
-import io.lograft.cli.perf.PerfCommand;
-import io.lograft.cli.produce.ProduceCommand;
 import io.lograft.cli.profile.CliConnectionNoticePrinter;
-import io.lograft.cli.profile.ConnectionProfileCommand;
 import io.lograft.cli.profile.ConnectionProfileStore;
-import io.lograft.cli.queue.QueueCommands;
-import io.lograft.cli.quickstart.QuickstartCommand;
-import io.lograft.cli.remote.RemoteStorageCommand;
-import io.lograft.cli.schema.SchemaCommand;
-import io.lograft.cli.security.SecurityCommand;
-import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.table.IcebergJobRunner;
-import io.lograft.cli.table.IcebergTableCommand;
-import io.lograft.cli.topic.TopicCommand;
-import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
 import io.lograft.model.Failure;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,7 +33,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The entry point of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
+ * The root command of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
  * {@code error: CODE: why} on stderr), and 2 for a usage error. {@code apply --dry-run} has 3 for a difference.
  *
  * <p>Most commands extend {@link ConnectedCommand} and return a {@link CliCommandResult}. The others implement
@@ -72,15 +44,13 @@ import picocli.CommandLine.TypeConversionException;
         description = "A distributed, replicated commit log.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        versionProvider = Main.Version.class,
+        versionProvider = RootCommand.Version.class,
         synopsisSubcommandLabel = "NOUN VERB",
         footer = {"", "'lograft help NOUN' lists its verbs, and 'lograft help NOUN VERB' describes a command."})
-public final class Main implements Callable<Integer> {
+public final class RootCommand implements Callable<Integer> {
     public static final int DONE = 0;
     static final int FAILED = 1;
     static final int WRONG_USAGE = 2;
-    /** The only command that needs all other commands to be built. */
-    private static final String COMPLETION = "completion";
 
     @Option(
             names = {"--bootstrap", "-b"},
@@ -117,6 +87,7 @@ public final class Main implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    private final CommandCatalog catalog;
     private final Map<String, String> environment;
     private final CommandOutputStream out;
     private final PrintStream err;
@@ -127,59 +98,29 @@ public final class Main implements Callable<Integer> {
     private Optional<CliFailure> printedFailure = Optional.empty();
     private IcebergJobRunner tables = IcebergJobRunner.MISSING;
 
-    Main(Map<String, String> environment, CommandOutputStream out, PrintStream err, GracefulExit end) {
+    RootCommand(
+            CommandCatalog catalog,
+            Map<String, String> environment,
+            CommandOutputStream out,
+            PrintStream err,
+            GracefulExit end) {
+        this.catalog = catalog;
         this.environment = environment;
         this.out = out;
         this.err = err;
         this.end = end;
     }
 
-    /** Returns a factory for each top-level command, so that only those that a command line needs are built. */
-    static Map<String, Supplier<Object>> nouns() {
-        Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
-        nouns.put("topic", TopicCommand::new);
-        nouns.put("produce", ProduceCommand::new);
-        nouns.put("consume", ConsumeCommand::new);
-        nouns.put("group", GroupCommand::new);
-        nouns.put("queue", QueueCommands::new);
-        nouns.put("schema", SchemaCommand::new);
-        nouns.put("apply", ApplyCommand::new);
-        nouns.put("export", ExportCommand::new);
-        nouns.put("client", ClientConnectionsCommand::new);
-        nouns.put("transaction", TransactionCommand::new);
-        nouns.put("mirror", MirrorCommand::new);
-        nouns.put("table", IcebergTableCommand::new);
-        nouns.put("storage", RemoteStorageCommand::new);
-        nouns.put("partition", PartitionCommand::new);
-        nouns.put("cluster", ClusterCommand::new);
-        nouns.put("metadata", MetadataQuorumCommand::new);
-        nouns.put("broker", BrokerCommand::new);
-        nouns.put("security", SecurityCommand::new);
-        nouns.put("profile", ConnectionProfileCommand::new);
-        nouns.put("local", LocalClusterCommand::new);
-        nouns.put("log", LogCommand::new);
-        nouns.put("debug", DebugCommand::new);
-        nouns.put("kafka", KafkaMigrationCommand::new);
-        nouns.put("kubernetes", KubernetesCommand::new);
-        nouns.put("quickstart", QuickstartCommand::new);
-        nouns.put("perf", PerfCommand::new);
-        nouns.put(COMPLETION, CompletionCommand::new);
-        return nouns;
-    }
-
-    public static void main(String[] args) {
-        runAndExit(args, IcebergJobRunner.MISSING);
-    }
-
     /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
-    public static void runAndExit(String[] args, IcebergJobRunner tables) {
+    public static void runAndExit(CommandCatalog catalog, String[] args, IcebergJobRunner tables) {
         ProcessLocale.useEnglish();
         GracefulExit.replaceWaitOfSdk();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         KafkaOptsVariable.applyToCommand(System.getenv());
         int status;
         try (GracefulExit end = new GracefulExit()) {
-            Main main = new Main(System.getenv(), CommandOutputStream.standard(), new EscapingPrintStream(err), end);
+            RootCommand main = new RootCommand(
+                    catalog, System.getenv(), CommandOutputStream.standard(), new EscapingPrintStream(err), end);
             main.tables = tables;
             status = main.execute(args);
         }
@@ -188,27 +129,7 @@ public final class Main implements Callable<Integer> {
 
     /** Returns the table engine of this process. */
     public static IcebergJobRunner tablesOf(CommandSpec command) {
-        return ((Main) command.root().userObject()).tables;
-    }
-
-    /** Runs one command line and returns its exit status; never exits the JVM. */
-    public static int run(String[] args, Map<String, String> environment, OutputStream out, PrintStream err) {
-        return run(args, environment, CommandOutputStream.to(out), err);
-    }
-
-    /**
-     * Runs one command line on behalf of one of Kafka's tools, and returns its exit status.
-     *
-     * @param credentials override those of a security directory
-     */
-    public static int run(
-            String[] args,
-            Map<String, String> environment,
-            Credentials credentials,
-            KafkaToolOutputFormat tool,
-            CommandOutputStream out,
-            PrintStream err) {
-        return runNested(args, environment, credentials, tool, out, err).status();
+        return ((RootCommand) command.root().userObject()).tables;
     }
 
     /** How a command line ended: its exit status, and the failure that it printed, if any. */
@@ -216,6 +137,7 @@ public final class Main implements Callable<Integer> {
 
     /** Runs a command line on behalf of another command, which needs to know why it failed. */
     public static Exit runNested(
+            CommandCatalog catalog,
             String[] args,
             Map<String, String> environment,
             Credentials credentials,
@@ -223,7 +145,7 @@ public final class Main implements Callable<Integer> {
             CommandOutputStream out,
             PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            Main main = new Main(environment, out, new EscapingPrintStream(err), end);
+            RootCommand main = new RootCommand(catalog, environment, out, new EscapingPrintStream(err), end);
             main.credentials = Optional.of(credentials);
             main.tool = tool;
             int status = main.execute(args);
@@ -231,9 +153,15 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static int run(String[] args, Map<String, String> environment, CommandOutputStream out, PrintStream err) {
+    /** Runs one command line and returns its exit status; never exits the JVM. */
+    public static int run(
+            CommandCatalog catalog,
+            String[] args,
+            Map<String, String> environment,
+            CommandOutputStream out,
+            PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            return new Main(environment, out, new EscapingPrintStream(err), end).execute(args);
+            return new RootCommand(catalog, environment, out, new EscapingPrintStream(err), end).execute(args);
         }
     }
 
@@ -241,7 +169,7 @@ public final class Main implements Callable<Integer> {
         CommandLine commandLine = commandLine(args);
         commandLine.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
-        commandLine.setParameterExceptionHandler(Main::onWrongUsage);
+        commandLine.setParameterExceptionHandler(RootCommand::onWrongUsage);
         commandLine.setExecutionExceptionHandler((e, line, parsed) -> onFailure(e));
         int status = commandLine.execute(words(args, commandLine));
         try {
@@ -257,7 +185,7 @@ public final class Main implements Callable<Integer> {
     /** A parser for this command line, which may lack the other commands. */
     private CommandLine commandLine(String[] args) {
         CommandLine commandLine = new CommandLine(this);
-        Map<String, Supplier<Object>> nouns = nouns();
+        Map<String, Supplier<Object>> nouns = catalog.nouns();
         String requested = IntStream.range(0, args.length)
                 .filter(at -> at == 0
                         || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
@@ -266,7 +194,7 @@ public final class Main implements Callable<Integer> {
                 .findFirst()
                 .orElse(null);
         nouns.forEach((noun, command) -> {
-            if (requested == null || requested.equals(noun) || requested.equals(COMPLETION)) {
+            if (requested == null || requested.equals(noun) || requested.equals(CommandCatalog.COMPLETION)) {
                 commandLine.addSubcommand(noun, command.get());
             }
         });
@@ -279,13 +207,13 @@ public final class Main implements Callable<Integer> {
                 .takeWhile(word -> !word.equals("--"))
                 .anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.registerConverter(Acks.class, Main::acks);
+        commandLine.registerConverter(Acks.class, RootCommand::acks);
         return commandLine;
     }
 
     /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
-    static CommandSpec parse(String... args) {
-        CommandLine commandLine = new Main(Map.of(), null, null, null).commandLine(args);
+    static CommandSpec parse(CommandCatalog catalog, String... args) {
+        CommandLine commandLine = new RootCommand(catalog, Map.of(), null, null, null).commandLine(args);
         ParseResult parsed = commandLine.parseArgs(words(args, commandLine));
         while (parsed.hasSubcommand()) {
             parsed = parsed.subcommand();
@@ -355,6 +283,7 @@ public final class Main implements Callable<Integer> {
                 profiles::read,
                 credentials.isPresent());
         return new CliContext(
+                catalog,
                 choice,
                 credentials,
                 format,
@@ -435,7 +364,7 @@ public final class Main implements Callable<Integer> {
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = Main.class.getPackage().getImplementationVersion();
+            String version = RootCommand.class.getPackage().getImplementationVersion();
             return new String[] {"lograft " + (version == null ? "development" : version)};
         }
     }

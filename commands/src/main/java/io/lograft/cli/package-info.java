@@ -1,7 +1,8 @@
 /**
- * The command line, one class per command. {@link io.lograft.cli.Main} is the entry; {@link io.lograft.cli.CliContext}
+ * The command line, one class per command. {@link io.lograft.cli.RootCommand} is the entry; {@link io.lograft.cli.CliContext}
  * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.CliCommandResult}, and does not
- * know in which format that is printed. No other module uses this one.
+ * know in which format that is printed. Options add their commands to the
+ * {@link io.lograft.cli.CommandCatalog}.
  *
  * <p>This package has what the commands share. The commands themselves are in a package for each subject.
  *

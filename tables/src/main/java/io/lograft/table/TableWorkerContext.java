@@ -1,5 +1,6 @@
 package io.lograft.table;
 
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.remote.store.CloudStoreSettingNames;
 import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
@@ -73,6 +74,7 @@ record TableWorkerContext(
                 topics,
                 cluster,
                 startup.call(() -> job.registry().externalRegistry(context, cluster))
+                        .map(SchemaRegistryHttpClient::of)
                         .map(ParsedSchemaFetcher::of)
                         .orElseGet(() ->
                                 ParsedSchemaFetcher.builtIn(cluster.admin().schemas())),

@@ -5,7 +5,7 @@ import static org.apache.iceberg.types.Types.NestedField.required;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.cli.table.TablePartitionField;
 import io.lograft.table.column.UnusableTableOptionException;
 import io.lograft.table.lake.IcebergTableLayout;

@@ -2,7 +2,7 @@ package io.lograft.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.table.lake.IcebergTableLayout;
 import io.lograft.table.lake.TestLake;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.lograft.table;
 
-import static io.lograft.broker.schema.format.SchemaFormat.AVRO;
-import static io.lograft.broker.schema.format.SchemaFormat.JSON;
-import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
+import static io.lograft.broker.decode.SchemaFormat.AVRO;
+import static io.lograft.broker.decode.SchemaFormat.JSON;
+import static io.lograft.broker.decode.SchemaFormat.PROTOBUF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,7 +1,7 @@
 package io.lograft.table;
 
-import static io.lograft.broker.schema.format.SchemaFormat.JSON;
-import static io.lograft.broker.schema.format.SchemaFormat.PROTOBUF;
+import static io.lograft.broker.decode.SchemaFormat.JSON;
+import static io.lograft.broker.decode.SchemaFormat.PROTOBUF;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

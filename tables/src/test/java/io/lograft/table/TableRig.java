@@ -1,12 +1,12 @@
 package io.lograft.table;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.broker.text.JsonTrees;
 import io.lograft.cli.table.IcebergDecodingParameters;

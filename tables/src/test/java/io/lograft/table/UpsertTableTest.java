@@ -7,7 +7,7 @@ import static io.lograft.table.DebeziumRecords.row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;
 import io.lograft.cli.table.IcebergDecodingParameters.ValueFormat;
 import io.lograft.record.RecordHeader;

@@ -3,7 +3,7 @@ package io.lograft.cli.apply;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.GracefulExit;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.cli.WaitNotice;
 import io.lograft.cli.apply.file.DeclarationFileReader;
 import io.lograft.cli.apply.model.ClusterSnapshot;
@@ -88,10 +88,10 @@ public final class ApplyCommand implements Callable<Integer> {
             printer.printSteps();
             if (isDryRun) {
                 printer.printDryRun();
-                return plan.steps().isEmpty() ? Main.DONE : DIFFERENT;
+                return plan.steps().isEmpty() ? RootCommand.DONE : DIFFERENT;
             }
             return run(plan.steps(), new ApplyStepExecutor(admin, context.err()), printer, context.err())
-                    ? Main.DONE
+                    ? RootCommand.DONE
                     : SIGNALLED;
         }
     }

@@ -124,8 +124,8 @@ class BrokerMainTest {
         };
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
         CommandOutputStream out = CommandOutputStream.to(full);
-        int status = new BrokerMain(Map.of(), config -> () -> {}, out, print).run(List.of("start", "-V"));
-        assertThat(BrokerMain.flushOutput(out, status, print)).isEqualTo(1);
+        int status = new BrokerProcess(Map.of(), config -> () -> {}, out, print).run(List.of("start", "-V"));
+        assertThat(BrokerProcess.flushOutput(out, status, print)).isEqualTo(1);
         assertThat(errors()).isEqualTo("error: OUTPUT: cannot write the output: No space left on device\n");
     }
 
@@ -280,11 +280,11 @@ class BrokerMainTest {
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
         RegistrationRefusedException refused = new RegistrationRefusedException(
                 ErrorCode.DUPLICATE_BROKER_ID, "id 4 is that of a:1;\nb:1 needs another");
-        assertThat(BrokerMain.reportFatalError(refused, print)).isEqualTo(1);
+        assertThat(BrokerProcess.reportFatalError(refused, print)).isEqualTo(1);
         assertThat(errors()).isEqualTo("error: DUPLICATE_BROKER_ID: id 4 is that of a:1; b:1 needs another\n");
 
         err.reset();
-        assertThat(BrokerMain.reportFatalError(
+        assertThat(BrokerProcess.reportFatalError(
                         new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
                 .isEqualTo(3);
         assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker is exiting: permission denied: /no/file\n");
@@ -371,7 +371,7 @@ class BrokerMainTest {
 
     private int run(String... args) {
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
-        BrokerMain main = new BrokerMain(
+        BrokerProcess main = new BrokerProcess(
                 Map.of(),
                 config -> {
                     throw new IOException("refused by the test");

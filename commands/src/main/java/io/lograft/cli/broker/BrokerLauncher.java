@@ -34,7 +34,7 @@ public final class BrokerLauncher {
         command.add("-D" + StdoutFileRotator.FILE_PROPERTY + "=" + output);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
-        command.add(BrokerMain.class.getName());
+        command.add(BrokerProcess.MAIN_CLASS);
         command.add("start");
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)

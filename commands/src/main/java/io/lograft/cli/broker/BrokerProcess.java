@@ -22,6 +22,7 @@ import io.lograft.broker.cluster.OutdatedMetadataException;
 import io.lograft.broker.host.LastDirectoryFailedException;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.transport.NetworkTransport;
+import io.lograft.cli.CliExtension;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Deadline;
@@ -48,13 +49,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The main class of a broker process. {@code start} runs a broker until SIGTERM shuts it down cleanly. {@code stop}
+ * The life of a broker process. {@code start} runs a broker until SIGTERM shuts it down cleanly. {@code stop}
  * signals the broker that was started with the same configuration.
  *
  * <p>The exit status is 0 for success, 1 for failure and 2 for a usage error. A failure prints one line on standard
  * error.
  */
-public final class BrokerMain {
+public final class BrokerProcess {
+    /** The class that knows all options and starts this one. The process also logs under its name. */
+    static final String MAIN_CLASS = "io.lograft.cli.broker.BrokerMain";
+
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
     private static final long POLL_MS = 20;
     private static final String HOME_VARIABLE = "LOGRAFT_HOME";
@@ -70,28 +74,29 @@ public final class BrokerMain {
     private final PrintStream out;
     private final PrintStream err;
 
-    BrokerMain(Map<String, String> environment, NodeFactory nodes, PrintStream out, PrintStream err) {
+    BrokerProcess(Map<String, String> environment, NodeFactory nodes, PrintStream out, PrintStream err) {
         this.environment = environment;
         this.nodes = nodes;
         this.out = out;
         this.err = err;
     }
 
-    public static void main(String[] args) {
-        becomeBroker(main -> main.run(Arrays.asList(args)));
+    /** Runs the command line of a broker with these options, and exits the JVM. */
+    public static void runAndExit(List<CliExtension> extensions, List<String> args) {
+        becomeBroker(extensions, process -> process.run(args));
     }
 
-    /** Runs a broker command that {@code Main} has parsed, and exits the JVM. */
-    static void runAndExit(BrokerStartStopArguments arguments) {
-        becomeBroker(main -> main.runReportingErrors(() -> main.runBrokerCommand(arguments)));
+    /** Runs a broker command that {@code RootCommand} has parsed, and exits the JVM. */
+    static void runAndExit(List<CliExtension> extensions, BrokerStartStopArguments arguments) {
+        becomeBroker(extensions, process -> process.runReportingErrors(() -> process.runBrokerCommand(arguments)));
     }
 
-    private static void becomeBroker(ToIntFunction<BrokerMain> command) {
+    private static void becomeBroker(List<CliExtension> extensions, ToIntFunction<BrokerProcess> command) {
         ProcessLocale.useEnglish();
         LoggingSetup.forBroker();
-        NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::halt);
+        NodeFactory nodes = reading -> BrokerNode.start(reading, extensions, BrokerProcess::halt);
         CommandOutputStream out = CommandOutputStream.standard();
-        int status = command.applyAsInt(new BrokerMain(System.getenv(), nodes, out, System.err));
+        int status = command.applyAsInt(new BrokerProcess(System.getenv(), nodes, out, System.err));
         Runtime.getRuntime().exit(flushOutput(out, status, System.err));
     }
 
@@ -296,10 +301,10 @@ public final class BrokerMain {
     }
 
     /**
-     * Returns the logger. It is not a field, because {@link #main} configures logging after this class is initialized.
+     * Returns the logger. It is not a field, because {@link #becomeBroker} configures logging after this class is initialized.
      */
     private static Logger log() {
-        return LoggerFactory.getLogger(BrokerMain.class);
+        return LoggerFactory.getLogger(MAIN_CLASS);
     }
 
     private int startInProcess(LoadedBrokerConfig reading, BrokerDirectoryLayout directories)

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker start}: starts a broker on this machine, through {@link BrokerMain}. */
+/** {@code broker start}: starts a broker on this machine, through {@link BrokerProcess}. */
 @Command(
         name = "start",
         description = "Start one broker; with no file it is a working single-node cluster with its data in ./data.",
@@ -48,12 +48,14 @@ public final class BrokerStartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BrokerMain.runAndExit(new BrokerStartStopArguments(
-                BrokerStartStopArguments.Verb.START,
-                Optional.ofNullable(configFile),
-                sets,
-                isDaemon,
-                CliContext.of(spec).isJson()));
+        BrokerProcess.runAndExit(
+                CliContext.of(spec).catalog().extensions(),
+                new BrokerStartStopArguments(
+                        BrokerStartStopArguments.Verb.START,
+                        Optional.ofNullable(configFile),
+                        sets,
+                        isDaemon,
+                        CliContext.of(spec).isJson()));
         return 0;
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code broker stop}: stops the broker on this machine that was started with the given configuration. The command
- * passes its arguments to {@link BrokerMain}, which does the work.
+ * passes its arguments to {@link BrokerProcess}, which does the work.
  */
 @Command(
         name = "stop",
@@ -38,12 +38,14 @@ public final class BrokerStopCommand implements Callable<Integer> {
         if (CliContext.of(spec).namesCluster()) {
             throw new CliFailure(CliFailure.USAGE, BrokerStartStopArguments.STOP_ASKS_NO_BROKER);
         }
-        BrokerMain.runAndExit(new BrokerStartStopArguments(
-                BrokerStartStopArguments.Verb.STOP,
-                Optional.ofNullable(configFile),
-                sets,
-                false,
-                CliContext.of(spec).isJson()));
+        BrokerProcess.runAndExit(
+                CliContext.of(spec).catalog().extensions(),
+                new BrokerStartStopArguments(
+                        BrokerStartStopArguments.Verb.STOP,
+                        Optional.ofNullable(configFile),
+                        sets,
+                        false,
+                        CliContext.of(spec).isJson()));
         return 0;
     }
 }

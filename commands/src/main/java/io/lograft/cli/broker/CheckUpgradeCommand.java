@@ -4,7 +4,7 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class CheckUpgradeCommand implements Callable<Integer> {
             new OldClusterGuard(ConfigLoader.load(
                             Optional.ofNullable(configFile), CliContext.of(spec).environment(), List.of()))
                     .check();
-            return Main.DONE;
+            return RootCommand.DONE;
         } catch (ConfigException wrong) {
             throw new CliFailure("INVALID_CONFIG", wrong.getMessage());
         }

@@ -8,7 +8,7 @@ import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.CopyRestoreRecord;
 import io.lograft.metadata.control.OffsetGapPlanner;
@@ -117,7 +117,7 @@ public final class RestoreFilesCommand implements Callable<Integer> {
                         + Feature.COPY_RESTORES.version() + ", so no broker of an earlier version can join");
             }
         }));
-        return Main.DONE;
+        return RootCommand.DONE;
     }
 
     private int lastNumber(ClusterImage newest, List<ClusterImage> copies) throws IOException {

@@ -1,10 +1,10 @@
 package io.lograft.cli.consume;
 
+import io.lograft.broker.decode.DecodedKeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
+import io.lograft.broker.decode.RecordDecoder;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.DecodedKeyOrValue;
-import io.lograft.broker.schema.SchemaRecordDecoder;
-import io.lograft.broker.schema.format.KeyOrValue;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -23,12 +23,12 @@ final class ConsumeOutputDecoder {
     private static final int WARNINGS_MAX = 10;
 
     /** Null without {@code --decode}. */
-    private final SchemaRecordDecoder decoder;
+    private final RecordDecoder decoder;
 
     private final PrintStream warnings;
     private long undecodedCount;
 
-    private ConsumeOutputDecoder(SchemaRecordDecoder decoder, PrintStream warnings) {
+    private ConsumeOutputDecoder(RecordDecoder decoder, PrintStream warnings) {
         this.decoder = decoder;
         this.warnings = warnings;
     }
@@ -37,7 +37,7 @@ final class ConsumeOutputDecoder {
         return new ConsumeOutputDecoder(null, null);
     }
 
-    static ConsumeOutputDecoder by(SchemaRecordDecoder decoder, PrintStream warnings) {
+    static ConsumeOutputDecoder by(RecordDecoder decoder, PrintStream warnings) {
         return new ConsumeOutputDecoder(decoder, warnings);
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.cli.consume;
 
-import io.lograft.broker.schema.SchemaRecordDecoder;
+import io.lograft.broker.app.schema.ExternalRegistryAddress;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
@@ -42,11 +43,10 @@ final class ConsumeSchemaDecodeOptions {
             }
             return ConsumeOutputDecoder.none();
         }
-        SchemaRecordDecoder decoder = new CliSchemaRegistryLocator(
+        Optional<ExternalRegistryAddress> registry = new CliSchemaRegistryLocator(
                         Optional.ofNullable(urls), Optional.ofNullable(securityDirectory))
-                .externalRegistry(context, cluster)
-                .map(other -> other.decoder(PAYLOAD_BYTES_MAX))
-                .orElseGet(() -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX));
+                .externalRegistry(context, cluster);
+        RecordDecoder decoder = context.catalog().codecs().decoder(cluster, registry, PAYLOAD_BYTES_MAX);
         return ConsumeOutputDecoder.by(decoder, context.err());
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.cli.consume;
 
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.io.ByteArrayOutputStream;

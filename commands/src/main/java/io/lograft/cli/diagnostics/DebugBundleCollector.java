@@ -4,7 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.KafkaToolOutputFormat;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Lograft;
@@ -49,7 +49,7 @@ final class DebugBundleCollector {
             "client list",
             "security status");
 
-    private record Printed(Main.Exit exit, String out, String err) {}
+    private record Printed(RootCommand.Exit exit, String out, String err) {}
 
     private final CliContext context;
     private final Lograft cluster;
@@ -129,7 +129,8 @@ final class DebugBundleCollector {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("--bootstrap", context.bootstrap()))
                 .toArray(String[]::new);
-        Main.Exit exit = Main.runNested(
+        RootCommand.Exit exit = RootCommand.runNested(
+                context.catalog(),
                 words,
                 context.environment(),
                 context.credentials(),

@@ -3,7 +3,7 @@ package io.lograft.cli.kafka;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileErrorMessages;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
@@ -118,7 +118,7 @@ final class KafkaToolClients implements AutoCloseable {
     Lograft lograft() {
         if (lograft == null) {
             lograft = CliContext.connect(
-                    line.bootstrap().orElseGet(() -> Main.defaultBootstrap(environment)), credentials());
+                    line.bootstrap().orElseGet(() -> RootCommand.defaultBootstrap(environment)), credentials());
         }
         return lograft;
     }

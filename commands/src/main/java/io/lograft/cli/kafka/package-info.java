@@ -1,6 +1,6 @@
 /**
  * Kafka's command-line tools, reimplemented with the same names, options and output.
- * {@link io.lograft.cli.kafka.KafkaTools} runs them.
+ * {@code KafkaTools} in the module {@code cli} runs them.
  *
  * <p>Most tools translate their arguments into commands of {@code io.lograft.cli}, and print the results in Kafka's
  * format. Work that Kafka's admin requests define, such as ACL filters and config sources, goes through Kafka's own

@@ -4,8 +4,8 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ConnectedCommand;
-import io.lograft.cli.Main;
 import io.lograft.cli.OwnerOnlyFileWriter;
+import io.lograft.cli.RootCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.WaitNotice;
 import io.lograft.cli.broker.MetadataQuorumRestorer;
@@ -174,7 +174,7 @@ final class MetadataBackupCommands {
                                     "nothing was changed; choose the metadata with the highest index, and add --execute");
                         }
                     }));
-            return Main.DONE;
+            return RootCommand.DONE;
         }
     }
 

@@ -3,7 +3,7 @@ package io.lograft.cli.mirror;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorFinding;
@@ -50,6 +50,6 @@ final class CheckMirrorCommand implements Callable<Integer> {
             out.println("mirror " + name + ": "
                     + (problemCount == 0 ? "nothing would be lost or locked out" : Amount.of(problemCount, "problem")));
         }));
-        return problemCount == 0 ? Main.DONE : HAS_PROBLEMS;
+        return problemCount == 0 ? RootCommand.DONE : HAS_PROBLEMS;
     }
 }

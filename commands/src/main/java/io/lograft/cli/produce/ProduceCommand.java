@@ -149,7 +149,8 @@ public final class ProduceCommand extends ConnectedCommand {
         if (delay != null) {
             start.run(() -> ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err()));
         }
-        UnaryOperator<ProducerRecord> encoding = start.call(() -> encode.encoding(cluster));
+        UnaryOperator<ProducerRecord> encoding =
+                start.call(() -> encode.encoding(context.catalog().codecs(), cluster));
         StoppableInputStream stdin = new StoppableInputStream(System.in);
         ProduceInput lines = input == ProduceLineParser.Form.JSON
                 ? new JsonProduceInput(stdin, stdin::isStopped)

@@ -1,20 +1,15 @@
 package io.lograft.cli.produce;
 
-import io.lograft.broker.schema.SchemaRecordEncoder;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.RecordCodecs;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
-import io.lograft.client.SchemaAdmin;
-import io.lograft.model.ErrorCode;
-import io.lograft.model.SchemaVersion;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /**
@@ -22,8 +17,6 @@ import picocli.CommandLine.Option;
  * registry.
  */
 final class ProduceSchemaOptions {
-    private static final Pattern NUMBERED = Pattern.compile("(.+)@([0-9]{1,9})");
-
     @Option(
             names = "--schema",
             paramLabel = "SUBJECT[@VERSION]",
@@ -44,23 +37,24 @@ final class ProduceSchemaOptions {
      * Returns a function that encodes a record, and throws IllegalArgumentException if it does not match the schema.
      * Null keys and values stay null.
      */
-    UnaryOperator<ProducerRecord> encoding(Lograft cluster) {
+    UnaryOperator<ProducerRecord> encoding(RecordCodecs codecs, Lograft cluster) {
         if (ofValues == null && !messageType.isEmpty()) {
             throw new CliFailure(CliFailure.USAGE, "--message-type is only used with --schema");
         }
         if (ofKeys == null && ofValues == null) {
             return UnaryOperator.identity();
         }
-        UnaryOperator<byte[]> keys = encoding(cluster, "key", ofKeys, "");
-        UnaryOperator<byte[]> values = encoding(cluster, "value", ofValues, messageType);
+        UnaryOperator<byte[]> keys = encoding(codecs, cluster, "key", ofKeys, "");
+        UnaryOperator<byte[]> values = encoding(codecs, cluster, "value", ofValues, messageType);
         return plain -> withContent(plain, keys.apply(plain.key()), values.apply(plain.value()));
     }
 
-    private static UnaryOperator<byte[]> encoding(Lograft cluster, String part, String schema, String typeName) {
+    private static UnaryOperator<byte[]> encoding(
+            RecordCodecs codecs, Lograft cluster, String part, String schema, String typeName) {
         if (schema == null) {
             return UnaryOperator.identity();
         }
-        SchemaRecordEncoder encoder = encoder(cluster.admin().schemas(), schema, typeName);
+        RecordCodecs.Encoder encoder = codecs.encoder(cluster, schema, typeName);
         return json -> {
             try {
                 return json == null
@@ -75,18 +69,6 @@ final class ProduceSchemaOptions {
                 throw new IllegalArgumentException("its " + part + " " + misfit.getMessage(), misfit);
             }
         };
-    }
-
-    private static SchemaRecordEncoder encoder(SchemaAdmin schemas, String schema, String typeName) {
-        Matcher numbered = NUMBERED.matcher(schema);
-        SchemaVersion version = numbered.matches()
-                ? schemas.version(numbered.group(1), Integer.parseInt(numbered.group(2)))
-                : schemas.version(schema, SchemaVersion.LATEST);
-        try {
-            return SchemaRecordEncoder.of(schemas, version, typeName);
-        } catch (IOException unusable) {
-            throw new CliFailure(ErrorCode.INVALID_SCHEMA.name(), unusable.getMessage());
-        }
     }
 
     private static ProducerRecord withContent(ProducerRecord plain, byte[] key, byte[] value) {

@@ -3,7 +3,7 @@ package io.lograft.cli.table;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
-import io.lograft.cli.Main;
+import io.lograft.cli.RootCommand;
 import io.lograft.cli.StartTimeoutOption;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -190,7 +190,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
-        context.print(Main.tablesOf(spec).run(job(context.environment()), context));
+        context.print(RootCommand.tablesOf(spec).run(job(context.environment()), context));
         return 0;
     }
 

@@ -37,7 +37,7 @@ final class MessageParsingTest {
     private static final Map<String, String> ALLOWED = Map.ofEntries(
             Map.entry("CheckRemoteStorageCommand.java", "a prefix that it must not print twice"),
             Map.entry("GrpcInboundRequestLimiter.java", "characters that cannot be shown"),
-            Map.entry("BrokerMain.java", "characters that cannot be shown"),
+            Map.entry("BrokerProcess.java", "characters that cannot be shown"),
             Map.entry("AzureTokenClient.java", "a secret that the issuer of tokens may quote"),
             Map.entry("ControllerToBrokerProbe.java", "the operating system"),
             Map.entry("ClientRpcSender.java", "the operating system"),
@@ -49,7 +49,7 @@ final class MessageParsingTest {
             Map.entry("JsonText.java", "Jackson"),
             Map.entry("KerberosTicketFailure.java", "the JDK"),
             Map.entry("LocalCluster.java", "the marker of the error line in a process's output"),
-            Map.entry("Main.java", "gRPC"),
+            Map.entry("RootCommand.java", "gRPC"),
             Map.entry("SaslMechanisms.java", "a SASL message"),
             Map.entry("MetadataQuorum.java", "Ratis"),
             Map.entry("MetadataStore.java", "RocksDB"),

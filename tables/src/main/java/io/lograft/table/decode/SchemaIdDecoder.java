@@ -1,8 +1,8 @@
 package io.lograft.table.decode;
 
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
-import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.LograftException;

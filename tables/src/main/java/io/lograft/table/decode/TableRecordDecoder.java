@@ -1,7 +1,7 @@
 package io.lograft.table.decode;
 
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
-import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.cli.table.IcebergDecodingParameters;
 import io.lograft.cli.table.IcebergDecodingParameters.KeyFormat;

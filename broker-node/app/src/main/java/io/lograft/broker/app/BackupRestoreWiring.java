@@ -5,9 +5,9 @@ import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteStorageConfig;
+import io.lograft.broker.app.extension.SchemaBackups;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
-import io.lograft.broker.app.remote.SchemaRegistryBackupAdapter;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
@@ -29,8 +29,6 @@ import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.RestoreVerificationTask;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.remote.store.SpillBuffer;
-import io.lograft.broker.schema.registry.SchemaRegistryImage;
-import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.security.SecureRandom;
@@ -49,7 +47,7 @@ record BackupRestoreWiring(
         CoordinatorServices coordinators,
         RemoteStorageWiring remote,
         ThreadSource threads,
-        SchemaRegistryStore schemas) {
+        SchemaBackups schemas) {
     private static final int BACKUP_THREADS = 2;
 
     /** Adds the services for backups and restores, and returns the backups. */
@@ -74,8 +72,7 @@ record BackupRestoreWiring(
 
         // A read waits while the registry has no leader, and must not hold up the other backups.
         Executor reader = threads.workers("backup-schemas", 1);
-        SchemaBackupWriter<SchemaRegistryImage> registry = SchemaRegistryBackupAdapter.series(
-                context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
+        SchemaBackupWriter<?> registry = schemas.writer(context, reader);
         ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
                 new RestorePointWriter.PointSources(
@@ -141,9 +138,7 @@ record BackupRestoreWiring(
                 parts.config().storage().log().cleanup(),
                 offsets,
                 (saved, jumpCount) -> CompletableFuture.runAsync(
-                        () -> SchemaRegistryBackupAdapter.restore(
-                                saved, jumpCount, loop.clock().wallMs(), schemas::change),
-                        work));
+                        () -> schemas.restore(saved, jumpCount, loop.clock().wallMs()), work));
         if (config.url().isPresent()) {
             keepSweeping(context);
             remote.tasks().start(cluster.continuation());

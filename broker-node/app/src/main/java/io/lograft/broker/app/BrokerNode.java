@@ -7,6 +7,9 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.LoadedBrokerConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.FileSystemLogDirectory;
+import io.lograft.broker.app.extension.BrokerCore;
+import io.lograft.broker.app.extension.BrokerExtension;
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
@@ -36,6 +39,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.PlatformThreadSource;
+import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.controller.BrokerLivenessSettings;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
@@ -48,7 +52,6 @@ import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.EffectiveSettingResolver;
-import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
 import io.lograft.broker.transport.ConnectionAdmission;
@@ -64,6 +67,7 @@ import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -95,6 +99,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerLifecycle lifecycle = new BrokerLifecycle();
     private final MicrometerMetrics metrics = new MicrometerMetrics();
+    private final BrokerHooks hooks = new BrokerHooks();
     private final BrokerConfig config;
     private final BrokerSettings settings;
     private final Consumer<Throwable> fatal;
@@ -109,16 +114,17 @@ public final class BrokerNode implements AutoCloseable {
     private final GrpcAndHttpListeners endpoints;
     private final KafkaListenerLifecycle kafka;
     private final ProduceAndFetchServices partitions;
-    private final SchemaRegistryWiring schemas;
 
     /**
      * Starts a broker.
      *
+     * @param extensions its options, of which it needs none
      * @param fatal called when an invariant is broken or the storage fails; expected to end the process
      */
-    public static BrokerNode start(LoadedBrokerConfig reading, Consumer<Throwable> fatal)
+    public static BrokerNode start(
+            LoadedBrokerConfig reading, List<? extends BrokerExtension> extensions, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
-        BrokerNode node = new BrokerNode(reading, fatal);
+        BrokerNode node = new BrokerNode(reading, extensions, fatal);
         node.lifecycle.start();
         return node;
     }
@@ -129,7 +135,9 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Creates all components. They start in the order in which they are added to the lifecycle here. */
-    private BrokerNode(LoadedBrokerConfig reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
+    private BrokerNode(
+            LoadedBrokerConfig reading, List<? extends BrokerExtension> extensions, Consumer<Throwable> fatal)
+            throws IOException, ConfigException {
         this.fatal = fatal;
         config = reading.config();
         settings = reading.atStart();
@@ -160,13 +168,28 @@ public final class BrokerNode implements AutoCloseable {
         kafka = new KafkaListenerLifecycle(config, member.session(), endpoints);
 
         GrpcServiceFactory.Parts parts = serviceParts(reading.resolver());
-        partitions = new ProduceAndFetchServices(parts, loops, remote.reads(), this::schemaValidation);
+        partitions = new ProduceAndFetchServices(parts, loops, remote.reads(), hooks::produceValidation);
         CoordinatorServices coordinators =
                 new CoordinatorServices(parts, partitions, loops.queue(), security::mayCopyDeadLetters);
         EmbeddedClientWiring ownClients = new EmbeddedClientWiring(parts, security, this::ownAddress);
-        schemas = new SchemaRegistryWiring(parts, partitions.offsets(), security, ownClients.schemaIdScanner(), fatal);
-        schemas.addTo(lifecycle, member.loop(), metrics, endpoints);
-        ownClients.addTo(lifecycle, fatal);
+        BrokerCore core = new BrokerCore(
+                parts,
+                partitions,
+                security,
+                endpoints,
+                ownClients.clients(),
+                ownClients.readBudget(),
+                member.loop(),
+                metrics,
+                lifecycle,
+                hooks,
+                fatal);
+        ConsoleApiRoutes consoleRoutes = new ConsoleApiRoutes();
+        for (BrokerExtension extension : extensions) {
+            extension.addTo(core);
+            extension.addConsoleRoutes(consoleRoutes);
+        }
+        ownClients.addTo(lifecycle, consoleRoutes, hooks, fatal);
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(config, member.session());
         addFeatures(parts, coordinators, loops, remote, compactions, announcer);
@@ -195,24 +218,24 @@ public final class BrokerNode implements AutoCloseable {
         rest.addTo(
                 lifecycle,
                 endpoints,
-                schemas.validation(),
-                schemas.encoders(),
+                hooks.produceValidation(),
+                hooks.restEncoders(),
                 member.loop().clock());
-        new ClusterProbeWiring(parts, rest, schemas).addTo(lifecycle, member.loop());
+        new ClusterProbeWiring(parts, rest, hooks).addTo(lifecycle, member.loop());
         ClusterBackupRuntime backups = new BackupRestoreWiring(
-                        parts, partitions, coordinators, remote, threads, schemas.store())
+                        parts, partitions, coordinators, remote, threads, hooks.schemaBackups())
                 .addTo(lifecycle, metrics);
         RemoteStorageServiceApi storage = new RemoteStorageAdminWiring(remote, settings, member, threads)
                 .addTo(lifecycle, parts.state(), partitions.replicas(), backups, fatal);
-        MirrorWiring mirrors = MirrorWiring.of(
-                parts, partitions.reader().source(), coordinators, schemas.store(), security.authorizer(), fatal);
+        MirrorWiring mirrors =
+                MirrorWiring.of(parts, partitions.reader().source(), coordinators, hooks, security.authorizer(), fatal);
         mirrors.addTo(lifecycle, metrics);
         new MonitoringWiring(
                         parts,
                         partitions,
                         coordinators,
                         security,
-                        schemas,
+                        hooks.lostSchemaIds(),
                         member.repairs(),
                         new HealthObserverWiring(config, member, security, compactions)
                                 .observer(loops, mirrors.runtime()),
@@ -370,10 +393,6 @@ public final class BrokerNode implements AutoCloseable {
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
         controller.votersAnnounced(voters, stalled);
         votersWriter.execute(() -> knownVoters.store(voters.addresses()));
-    }
-
-    private ProduceSchemaValidation schemaValidation() {
-        return schemas.validation();
     }
 
     private ClusterImage image() {

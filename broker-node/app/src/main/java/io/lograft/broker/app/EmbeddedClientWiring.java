@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.security.SecurityWiring;
@@ -8,11 +9,11 @@ import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.console.ConsoleAccessPolicy;
+import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
-import io.lograft.broker.schema.records.TopicSchemaIdScanner;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import java.util.function.Consumer;
@@ -35,14 +36,18 @@ final class EmbeddedClientWiring {
                 security.transport().admission().budgets());
     }
 
-    /** Returns the scanner with which the schema registry reads topics. */
-    TopicSchemaIdScanner schemaIdScanner() {
-        return SchemaRegistryWiring.records(clients, readBudget, parts.session());
+    EmbeddedClientFactory clients() {
+        return clients;
     }
 
-    void addTo(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
+    EmbeddedConsumerMemoryBudget readBudget() {
+        return readBudget;
+    }
+
+    void addTo(
+            BrokerLifecycle lifecycle, ConsoleApiRoutes consoleRoutes, BrokerHooks hooks, Consumer<Throwable> fatal) {
         addSimpleApi(lifecycle, fatal);
-        addConsole(lifecycle);
+        addConsole(lifecycle, consoleRoutes, hooks);
     }
 
     private void addSimpleApi(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
@@ -64,7 +69,7 @@ final class EmbeddedClientWiring {
         return SimpleApiLimits.of(settings, parts.config().heap().plan());
     }
 
-    private void addConsole(BrokerLifecycle lifecycle) {
+    private void addConsole(BrokerLifecycle lifecycle, ConsoleApiRoutes routes, BrokerHooks hooks) {
         BrokerConfig config = parts.config();
         ConsoleHandler console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
@@ -81,8 +86,8 @@ final class EmbeddedClientWiring {
                 security.httpAuthenticator(),
                 clients,
                 readBudget,
-                config.operations().decoders());
-        lifecycle.addRoutes(console::addTo);
+                hooks::consoleDecoder);
+        lifecycle.addRoutes(router -> console.addTo(router, routes));
         lifecycle.onStop(StopStage.FRONTS, console::close);
     }
 }

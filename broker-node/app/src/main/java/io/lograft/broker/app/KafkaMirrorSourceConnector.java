@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
@@ -10,11 +11,11 @@ import java.util.Optional;
 /** Connects mirrors to their sources over Kafka's protocol, with the client settings in this broker's files. */
 final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
     private final MirrorClientConfigReader files;
-    private final MirrorSchemaCopiers registries;
+    private final BrokerHooks hooks;
 
-    KafkaMirrorSourceConnector(MirrorClientConfigReader files, MirrorSchemaCopiers registries) {
+    KafkaMirrorSourceConnector(MirrorClientConfigReader files, BrokerHooks hooks) {
         this.files = files;
-        this.registries = registries;
+        this.hooks = hooks;
     }
 
     @Override
@@ -24,6 +25,6 @@ final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
 
     @Override
     public Optional<MirrorSchemaCopier> schemas(Mirror.Source source) {
-        return registries.of(source);
+        return hooks.schemaCopier(source);
     }
 }

@@ -3,13 +3,13 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.mirror.MirrorServiceApi;
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
@@ -17,7 +17,6 @@ import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
-import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.metadata.control.BrokerSettings;
@@ -34,18 +33,16 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
             GrpcServiceFactory.Parts parts,
             FetchBatchSource readSource,
             CoordinatorServices coordinators,
-            SchemaRegistryStore schemas,
+            BrokerHooks hooks,
             BrokerAuthorizer authorizer,
             Consumer<Throwable> fatal) {
         BrokerSettings settings = parts.settings().atStart();
         MirrorClientConfigReader files =
                 new MirrorClientConfigReader(settings.find(MirrorSettingTable.MIRROR_CONFIG_DIR));
-        MirrorSchemaCopiers registries =
-                new MirrorSchemaCopiers(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
         UserAclQuotaChangeService access = new UserAclQuotaChangeService(parts.session()::submit);
         MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
-                        new KafkaMirrorSourceConnector(files, registries),
+                        new KafkaMirrorSourceConnector(files, hooks),
                         new MirrorTargetMetadataClient(parts.state(), parts.topicCommands()),
                         new MirrorTargetLogs(parts.registry(), readSource),
                         new GrpcMirrorTargetClusterClient(coordinators.groups(), coordinators.queues(), parts.peers()),
@@ -63,7 +60,6 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),
                 fatal);
-        parts.session().addListener((before, now, records) -> registries.forgetEnded(now));
         parts.session().addListener((before, now, records) -> runtime.follow(now));
         return new MirrorWiring(runtime, new MirrorServiceApi(runtime, access));
     }

@@ -91,7 +91,7 @@ final class MonitoringWiring {
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
-            SchemaRegistryWiring schemas,
+            GiveUpRangeHandler.SchemaIds lostSchemaIds,
             RepairService repairs,
             BrokerHealthObserver observer,
             Supplier<BrokerStore> ownStore,
@@ -129,7 +129,7 @@ final class MonitoringWiring {
                         observer::damagedReplicas),
                 parts.clientCommands(),
                 peers,
-                new GiveUpRangeHandler(state, repairs, schemas::skipIdsOfDamagedRecords, peers, eventLog),
+                new GiveUpRangeHandler(state, repairs, lostSchemaIds, peers, eventLog),
                 worker);
         authorizer = security.authorizer();
         BrokerDiagnosticsCollector report = new BrokerDiagnosticsCollector(

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * The routing table of the web console's JSON API below {@code /api/}. {@link ConsoleHandler} checks access to each
  * route, and audits each change.
  */
-final class ConsoleApiRoutes {
+public final class ConsoleApiRoutes {
     /** The GET routes, by path. */
     final Map<String, Route<?>> views = new LinkedHashMap<>();
     /** The POST routes, by path. */
@@ -24,7 +24,8 @@ final class ConsoleApiRoutes {
     /** The empty response to a successful change. */
     record Done() {}
 
-    ConsoleApiRoutes() {
+    /** Creates the table with the core's routes. The options add theirs before the console starts. */
+    public ConsoleApiRoutes() {
         view("cluster", ConsoleClusterPages.ClusterPage.class, request -> new ConsoleClusterPages(request).cluster());
         view("balance", ConsoleClusterPages.BalancePage.class, request -> new ConsoleClusterPages(request).balance());
         view("health", ConsoleClusterPages.Health.class, request -> new ConsoleClusterPages(request).health());
@@ -102,17 +103,6 @@ final class ConsoleApiRoutes {
                 ConsoleTransactionPages.TransactionList.class,
                 request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
 
-        view("subjects", ConsoleSchemaPages.SubjectList.class, request -> new ConsoleSchemaPages(request).list());
-        view("subject", ConsoleSchemaPages.SubjectPage.class, request -> new ConsoleSchemaPages(request).subject());
-        change(
-                "check-schema",
-                ConsoleSchemaActions.SchemaChecked.class,
-                request -> new ConsoleSchemaActions(request.admin().schemas(), request.query()).check());
-        change(
-                "register-schema",
-                ConsoleSchemaActions.SchemaRegistered.class,
-                request -> new ConsoleSchemaActions(request.admin().schemas(), request.query()).register());
-
         view("mirrors", ConsoleMirrorPages.MirrorList.class, request -> new ConsoleMirrorPages(request).list());
         view("mirror", ConsoleMirrorPages.MirrorPage.class, request -> new ConsoleMirrorPages(request).mirror());
         change("pause-mirror", request -> new ConsoleMirrorActions(request).pause());
@@ -174,11 +164,13 @@ final class ConsoleApiRoutes {
         change("delete-quota", request -> new ConsoleSecurityActions(request).deleteQuota());
     }
 
-    private <A extends Record> void view(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+    /** Adds a GET route. */
+    public <A extends Record> void view(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
         views.put(path, new Route<>(responseType, work));
     }
 
-    private <A extends Record> void change(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+    /** Adds a POST route. */
+    public <A extends Record> void change(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
         changes.put(path, new Route<>(responseType, work));
     }
 

@@ -6,6 +6,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.http.HttpApi;
@@ -17,7 +18,6 @@ import io.lograft.broker.http.RequestOrigin;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -77,7 +77,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     private final HttpAuthenticator authenticator;
     private final ConsoleUserClientCache clients;
     private final EmbeddedConsumerMemoryBudget reading;
-    private final Function<Lograft, SchemaRecordDecoder> decoders;
+    private final Function<Lograft, RecordDecoder> decoders;
     private final ConsoleConcurrencyLimiter requests = ConsoleConcurrencyLimiter.fourAtATime(SLOT_WAIT_MAX);
     private final ConsoleConcurrencyLimiter searches = ConsoleConcurrencyLimiter.oneAtATime(SLOT_WAIT_MAX);
 
@@ -89,7 +89,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
             HttpAuthenticator authenticator,
             EmbeddedClientFactory own,
             EmbeddedConsumerMemoryBudget reading,
-            Function<Lograft, SchemaRecordDecoder> decoders) {
+            Function<Lograft, RecordDecoder> decoders) {
         this.decoders = decoders;
         this.access = access;
         this.contact = contact;
@@ -103,14 +103,13 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     }
 
     /** Adds the console's routes, and takes all paths that have no route. */
-    public void addTo(HttpRouter routes) {
+    public void addTo(HttpRouter routes, ConsoleApiRoutes api) {
         if (!access.isEnabled()) {
             routes.otherwise(this, request -> {
                 throw HttpFailures.refusal(404, "the console is off: console.enable=false");
             });
             return;
         }
-        ConsoleApiRoutes api = new ConsoleApiRoutes();
         api.views.forEach((path, view) -> routes.add(this, "GET", "/api/" + path, VIEW, page(requests, view.work())));
         api.changes.forEach((path, change) -> routes.add(
                 this,

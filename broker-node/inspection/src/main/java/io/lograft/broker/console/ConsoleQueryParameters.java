@@ -12,7 +12,7 @@ import java.util.function.Function;
  * The URL and form parameters of a web console request, with filtering and paging of lists. A malformed parameter
  * causes an IllegalArgumentException that names it.
  */
-record ConsoleQueryParameters(Map<String, String> values) {
+public record ConsoleQueryParameters(Map<String, String> values) {
     private static final int PAGE_ROWS = 50;
 
     /** Parses the part of a URL behind the question mark, or the body of a form. */
@@ -25,11 +25,11 @@ record ConsoleQueryParameters(Map<String, String> values) {
     }
 
     /** Returns a parameter, or an empty string if it is missing. */
-    String text(String name) {
+    public String text(String name) {
         return values.getOrDefault(name, "");
     }
 
-    String required(String name) {
+    public String required(String name) {
         if (text(name).isBlank()) {
             throw new IllegalArgumentException(name + " is missing");
         }
@@ -37,7 +37,7 @@ record ConsoleQueryParameters(Map<String, String> values) {
     }
 
     /** Returns a positive integer parameter, or the default if it is missing. */
-    int count(String name, int otherwise) {
+    public int count(String name, int otherwise) {
         long count = number(name, 1);
         if (count < 1 || count > Integer.MAX_VALUE) {
             throw new IllegalArgumentException(name + " is " + count + ", not between 1 and " + Integer.MAX_VALUE);
@@ -82,15 +82,15 @@ record ConsoleQueryParameters(Map<String, String> values) {
     }
 
     /** Returns whether a name contains the parameter "filter", ignoring case. */
-    boolean matchesFilter(String name) {
+    public boolean matchesFilter(String name) {
         return name.toLowerCase(Locale.ROOT).contains(text("filter").toLowerCase(Locale.ROOT));
     }
 
     /** One page of a list, with the number of rows and of pages in all. */
-    record Paged<R>(int total, int page, int pages, List<R> rows) {}
+    public record Paged<R>(int total, int page, int pages, List<R> rows) {}
 
     /** The page that is asked for. */
-    <T, R> Paged<R> page(List<T> all, Function<T, R> row) {
+    public <T, R> Paged<R> page(List<T> all, Function<T, R> row) {
         return new Paged<>(
                 all.size(),
                 pageOf(all),

@@ -2,7 +2,7 @@ package io.lograft.broker.console;
 
 import io.lograft.broker.console.RecordSearchWindows.Direction;
 import io.lograft.broker.console.RecordSearchWindows.Range;
-import io.lograft.broker.schema.SchemaRecordDecoder;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -59,7 +59,7 @@ final class ConsoleRecordSearch {
     private final ConsoleQueryParameters query;
     private final String topic;
     private final ReadMemory memory;
-    private final SchemaRecordDecoder decoder;
+    private final RecordDecoder decoder;
     private final RecordSearchFilter filter;
     private final RecordSearchJsonFilter fields;
     private final Direction direction;
@@ -72,7 +72,7 @@ final class ConsoleRecordSearch {
     private long unsearchedCount;
     private String lastError = "";
 
-    ConsoleRecordSearch(ConsoleRequest request, ReadMemory memory, SchemaRecordDecoder decoder) {
+    ConsoleRecordSearch(ConsoleRequest request, ReadMemory memory, RecordDecoder decoder) {
         this.request = request;
         this.query = request.query();
         this.topic = query.text("topic");

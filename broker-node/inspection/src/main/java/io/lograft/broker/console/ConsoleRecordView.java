@@ -1,8 +1,8 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.decode.DecodedKeyOrValue;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.DecodedKeyOrValue;
-import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -57,7 +57,7 @@ record ConsoleRecordView(
     record DecodedText(String format, String typeName, String json, boolean isCut) {}
 
     static ConsoleRecordView of(
-            ConsumerRecord record, Limits limits, SchemaRecordDecoder decoder, Optional<DeadLetterDetails> death) {
+            ConsumerRecord record, Limits limits, RecordDecoder decoder, Optional<DeadLetterDetails> death) {
         List<RecordHeader> all = record.headers();
         return new ConsoleRecordView(
                 record.partition(),

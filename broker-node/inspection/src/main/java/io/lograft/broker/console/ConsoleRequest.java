@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param cluster calls the brokers on the caller's behalf, so that they check the caller's permissions
  * @param mayChange false if the console accepts no changes from this browser
  */
-record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft cluster, boolean mayChange) {
+public record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft cluster, boolean mayChange) {
 
-    Admin admin() {
+    public Admin admin() {
         return cluster.admin();
     }
 
@@ -26,7 +26,7 @@ record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft clust
      * Returns why a button is disabled, or empty if it is not. This is only for display: the brokers authorize the
      * change itself.
      */
-    Optional<String> denial(Operation operation, Resource resource) {
+    public Optional<String> denial(Operation operation, Resource resource) {
         if (!mayChange) {
             return denial();
         }
@@ -37,7 +37,7 @@ record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft clust
     }
 
     /** Returns why the console accepts no change from this browser, or empty if it does. */
-    Optional<String> denial() {
+    public Optional<String> denial() {
         return mayChange ? Optional.empty() : Optional.of(ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
     }
 
@@ -47,7 +47,7 @@ record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft clust
      * @param right what the button does, such as "create topics"
      * @param types those on which an ACL can allow that
      */
-    Optional<String> denialOfAll(String right, Operation operation, Resource.Type... types) {
+    public Optional<String> denialOfAll(String right, Operation operation, Resource.Type... types) {
         AclEvaluator acls = caller.authorizer().acls();
         boolean mayHaveRight = !caller.authorizer().isEnforcing()
                 || acls.isSuperUser(caller.identity())

@@ -1,7 +1,7 @@
 package io.lograft.broker.console;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.lograft.broker.schema.DecodedKeyOrValue;
+import io.lograft.broker.decode.DecodedKeyOrValue;
 import io.lograft.broker.text.JsonText;
 import java.io.IOException;
 import java.nio.ByteBuffer;

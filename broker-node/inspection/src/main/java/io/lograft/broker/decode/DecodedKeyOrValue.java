@@ -1,6 +1,4 @@
-package io.lograft.broker.schema;
-
-import io.lograft.broker.schema.format.SchemaFormat;
+package io.lograft.broker.decode;
 
 /**
  * The result of decoding a record's key or value with its registry schema. A {@code schemaId} is a number or a GUID.

@@ -1,4 +1,4 @@
-package io.lograft.broker.schema.format;
+package io.lograft.broker.decode;
 
 /** Selects a record's key or its value, each of which can have a schema. */
 public enum KeyOrValue {

@@ -1,4 +1,4 @@
-package io.lograft.broker.schema.format;
+package io.lograft.broker.decode;
 
 /** The formats of schemas, named as in a registry's {@code schemaType}. */
 public enum SchemaFormat {

@@ -3,8 +3,8 @@ package io.lograft.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.schema.DecodedKeyOrValue;
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.DecodedKeyOrValue;
+import io.lograft.broker.decode.SchemaFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;

@@ -1,6 +1,8 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.DecodedKeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -18,7 +20,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe. A call blocks while a schema is fetched. Bad input is reported in the result, never as an exception.
  */
-public final class SchemaRecordDecoder {
+public final class SchemaRecordDecoder implements RecordDecoder {
     private static final DecodedKeyOrValue PLAIN = new DecodedKeyOrValue.Plain();
 
     /** Field names make JSON larger than its payload. */
@@ -50,10 +52,12 @@ public final class SchemaRecordDecoder {
         return new SchemaRecordDecoder(new BuiltInRegistrySchemaLookup(schemas), payloadBytesMax, System::nanoTime);
     }
 
+    @Override
     public DecodedKeyOrValue key(ConsumerRecord record) {
         return decode(record.topic(), KeyOrValue.KEY, record.keyBuffer(), record.headers());
     }
 
+    @Override
     public DecodedKeyOrValue value(ConsumerRecord record) {
         return decode(record.topic(), KeyOrValue.VALUE, record.valueBuffer(), record.headers());
     }

@@ -1,7 +1,7 @@
 package io.lograft.cli.schema;
 
-import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.schema.copy.ExternalSchemaRegistryReader;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.log.journal.JournalId;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
-import io.lograft.cli.Main;
+import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.RootCommand;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
+import io.lograft.options.schemas.SchemaExtension;
 import io.lograft.proto.v1.ImportSchemasRequest;
 import io.lograft.proto.v1.ImportSchemasResponse;
 import io.lograft.proto.v1.SchemaLogValue;
@@ -117,7 +120,12 @@ class ImportSchemasCommandTest {
                 .toArray(String[]::new);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(bytes, true, UTF_8);
-        int status = Main.run(words, Map.of(), stream, stream);
+        int status = RootCommand.run(
+                CommandCatalog.of(List.of(new SchemaExtension())),
+                words,
+                Map.of(),
+                CommandOutputStream.to(stream),
+                stream);
         printed = bytes.toString(UTF_8);
         return status;
     }

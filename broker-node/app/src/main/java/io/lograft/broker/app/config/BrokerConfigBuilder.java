@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.schema.ExternalRegistryAddress;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
@@ -139,7 +139,7 @@ final class BrokerConfigBuilder {
                         .allMatch(NetworkSettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
                 values.value(TopicSettingTable.DELETES_TOPICS),
                 values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_URL)
-                        .map(urls -> new SchemaRegistryHttpClient(urls, registryFiles)));
+                        .map(urls -> new ExternalRegistryAddress(urls, registryFiles)));
     }
 
     private NetworkConfig network() throws ConfigException {

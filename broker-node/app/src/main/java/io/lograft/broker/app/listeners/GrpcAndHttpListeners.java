@@ -194,7 +194,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
     }
 
     /** Where a listener is to be bound. */
-    static InetSocketAddress address(HostPort listener) {
+    public static InetSocketAddress address(HostPort listener) {
         return listener.isAllInterfaces()
                 ? new InetSocketAddress(listener.port())
                 : new InetSocketAddress(listener.host(), listener.port());

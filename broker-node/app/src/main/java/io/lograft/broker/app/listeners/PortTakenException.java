@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class PortTakenException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    PortTakenException(String scheme, HostPort listener, IOException cause) {
+    public PortTakenException(String scheme, HostPort listener, IOException cause) {
         super(
                 "listener " + scheme + "://" + listener + " cannot be opened: " + reason(cause) + "; set listeners",
                 cause);

@@ -1,8 +1,5 @@
 /**
- * Connects the decoder of records to a schema registry, by HTTP or HTTPS.
- *
- * <p>{@link io.lograft.broker.app.schema.SchemaRegistryHttpClient} sends the requests, on its caller's thread.
- * {@code ExternalRegistryCredentials} reads certificates and credentials from a directory. The broker's console and the
- * command line both use this package.
+ * The address of an external schema registry. The broker's settings and the commands check it here, and the option for
+ * schemas calls it.
  */
 package io.lograft.broker.app.schema;

@@ -1,5 +1,6 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.schema;
 
+import io.lograft.broker.console.ConsoleQueryParameters;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;

@@ -1,7 +1,9 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.schema;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.console.ConsoleQueryParameters;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;

@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.copy;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format;
 
+import io.lograft.broker.decode.SchemaFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format;
 
+import io.lograft.broker.decode.SchemaFormat;
 import java.io.IOException;
 
 /** Renders record payloads as JSON, according to one parsed schema. Immutable. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format;
 
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.record.RecordHeader;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.records;
 
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.registry.CachingSchemaParser;

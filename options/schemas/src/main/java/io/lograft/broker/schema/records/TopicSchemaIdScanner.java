@@ -1,7 +1,8 @@
 package io.lograft.broker.schema.records;
 
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.client.LograftException;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.lograft.broker.schema.registry;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.broker.schema.registry.ParsedSchemaCache.Input;

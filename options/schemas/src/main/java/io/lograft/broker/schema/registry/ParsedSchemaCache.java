@@ -1,10 +1,10 @@
 package io.lograft.broker.schema.registry;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.registry;
 
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord.Config;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord.HighestId;

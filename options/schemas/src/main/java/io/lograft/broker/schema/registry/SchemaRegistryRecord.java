@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.registry;
 
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.avro.AvroSchemaParser;
 import io.lograft.model.SchemaDefinition;
 import java.util.Map;

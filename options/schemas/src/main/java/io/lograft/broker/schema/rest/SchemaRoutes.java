@@ -3,7 +3,7 @@ package io.lograft.broker.schema.rest;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.text.JsonTrees;
 import io.lograft.model.SchemaVersion;

@@ -3,7 +3,7 @@ package io.lograft.broker.schema.service;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.records.SchemaUsageFinder;
 import io.lograft.broker.schema.registry.SchemaDeletionRequest;

@@ -4,6 +4,7 @@ import static io.lograft.broker.schema.format.Schemas.assertVerdict;
 import static io.lograft.broker.schema.format.Schemas.backward;
 import static io.lograft.broker.schema.format.Schemas.parsed;
 
+import io.lograft.broker.decode.SchemaFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -6,6 +6,7 @@ import static io.lograft.broker.schema.format.Schemas.json;
 import static io.lograft.broker.schema.format.Schemas.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.avro.AvroSchemaTest;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.lograft.broker.schema.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;

@@ -2,6 +2,7 @@ package io.lograft.broker.schema.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,10 +3,10 @@ package io.lograft.broker.schema.records;
 import static io.lograft.broker.schema.rest.RestRig.recordWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.schema.DecodedKeyOrValue;
+import io.lograft.broker.decode.DecodedKeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.SchemaRecordDecoder;
-import io.lograft.broker.schema.format.KeyOrValue;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.rest.RestRig;

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.records;
 
-import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.decode.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;

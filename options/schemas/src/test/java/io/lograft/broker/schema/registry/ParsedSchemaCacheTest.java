@@ -2,9 +2,9 @@ package io.lograft.broker.schema.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.SchemaFormat;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package io.lograft.broker.schema.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.InvalidSchemaException;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistryException;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app.schema;
+package io.lograft.broker.app.schema.external;
 
 import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.SecretFile;

@@ -1,5 +1,7 @@
-package io.lograft.broker.app.schema;
+package io.lograft.broker.app.schema.external;
 
+import io.lograft.broker.app.schema.ExternalRegistryAddress;
+import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
 import io.lograft.broker.schema.SchemaRecordDecoder;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +31,10 @@ public record SchemaRegistryHttpClient(List<SchemaRegistryUrl> addresses, Option
         implements ExternalSchemaRegistry {
     private static final int TIMEOUT_MS = 5000;
     private static final int BODY_BYTES_MAX = 4 << 20;
+
+    public static SchemaRegistryHttpClient of(ExternalRegistryAddress address) {
+        return new SchemaRegistryHttpClient(address.urls(), address.securityDirectory());
+    }
 
     /** A decoder with a cache of its own. */
     public SchemaRecordDecoder decoder(int payloadBytesMax) {

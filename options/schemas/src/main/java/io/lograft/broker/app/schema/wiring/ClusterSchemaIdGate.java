@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.Clock;

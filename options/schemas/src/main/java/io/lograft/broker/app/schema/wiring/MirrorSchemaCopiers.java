@@ -1,8 +1,9 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
@@ -68,11 +69,9 @@ final class MirrorSchemaCopiers {
                         && !mirror.source().registryUrl().isEmpty());
     }
 
-    /** Returns the source's schema copier, or empty if it has no registry. */
-    Optional<MirrorSchemaCopier> of(Mirror.Source source) {
-        return source.registryUrl().isEmpty()
-                ? Optional.empty()
-                : Optional.of(copiers.computeIfAbsent(source, Copier::new));
+    /** Returns the schema copier of a source that has a registry. */
+    MirrorSchemaCopier of(Mirror.Source source) {
+        return copiers.computeIfAbsent(source, Copier::new);
     }
 
     /** Drops the copiers of ended mirrors, because a later mirror of the same source must compare the ids again. */

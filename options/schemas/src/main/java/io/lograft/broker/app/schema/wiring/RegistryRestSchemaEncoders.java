@@ -1,4 +1,4 @@
-package io.lograft.broker.app.listeners;
+package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;

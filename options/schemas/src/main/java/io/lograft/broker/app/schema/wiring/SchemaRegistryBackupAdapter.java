@@ -1,6 +1,7 @@
-package io.lograft.broker.app.remote;
+package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.app.extension.SchemaBackups;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
@@ -9,12 +10,14 @@ import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.store.SchemaRegistryRecordCodec;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SchemaTransfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,8 +26,16 @@ import java.util.function.Supplier;
  * Converts the content of the built-in schema registry into a backup for remote storage, and restores the registry from
  * such a backup. This adapter exists so that the remote storage module need not depend on the registry.
  */
-public final class SchemaRegistryBackupAdapter {
-    private SchemaRegistryBackupAdapter() {}
+public record SchemaRegistryBackupAdapter(SchemaRegistryStore store) implements SchemaBackups {
+    @Override
+    public SchemaBackupWriter<?> writer(BackupContext context, Executor reader) {
+        return series(context, store::image, () -> CompletableFuture.supplyAsync(store::current, reader));
+    }
+
+    @Override
+    public void restore(SchemaRegistryBackupFile saved, int jumpCount, long wallMs) {
+        restore(saved, jumpCount, wallMs, store::change);
+    }
 
     /** {@code catchUp} completes once the copy has every change that was acknowledged before the call. */
     public static SchemaBackupWriter<SchemaRegistryImage> series(

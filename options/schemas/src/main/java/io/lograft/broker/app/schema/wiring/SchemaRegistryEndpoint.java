@@ -1,7 +1,9 @@
-package io.lograft.broker.app.listeners;
+package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
+import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.TenantFairSharePool;

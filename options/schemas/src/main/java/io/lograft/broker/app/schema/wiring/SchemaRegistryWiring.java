@@ -1,12 +1,13 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.schema.wiring;
 
+import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.extension.BrokerCore;
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
-import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
 import io.lograft.broker.app.listeners.PortTakenException;
-import io.lograft.broker.app.listeners.RegistryRestSchemaEncoders;
-import io.lograft.broker.app.listeners.SchemaRegistryEndpoint;
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
@@ -16,13 +17,13 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.rest.RestSchemaEncoders;
+import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.broker.schema.grpc.SchemaServiceApi;
 import io.lograft.broker.schema.records.ConsumerSchemaIdScanner;
 import io.lograft.broker.schema.records.ProduceSchemaValidator;
@@ -38,25 +39,29 @@ import io.lograft.broker.schema.store.SchemaLogGrpcClient;
 import io.lograft.broker.schema.store.SchemaLogLeaderServiceApi;
 import io.lograft.broker.schema.store.SchemaRegistryGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
-import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.client.Lograft;
+import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.InternalTopic;
-import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Creates the built-in schema registry with its store, threads, gRPC services and REST listener, and connects it to the
  * rest of the broker.
  */
-final class SchemaRegistryWiring {
+public final class SchemaRegistryWiring {
     private static final long FOLLOW_MS = 1_000;
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int CALLS_MAX = 1_000;
     private static final int CHECK_THREADS = 2;
     private static final Duration SEARCH_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    private final SecurityWiring security;
+    /** A decoded record takes many times its size, in the memory of a broker that has other work. */
+    private static final int DECODED_BYTES_MAX = 1 << 20;
+
+    private final BrokerCore core;
     private final BrokerSession session;
     private final BlockingTaskPool checks;
 
@@ -79,14 +84,12 @@ final class SchemaRegistryWiring {
     private final SchemaRegistryEndpoint endpoint;
 
     /** Creates the registry without opening its listener. */
-    SchemaRegistryWiring(
-            GrpcServiceFactory.Parts parts,
-            LeaderOffsetLookup offsets,
-            SecurityWiring security,
-            TopicSchemaIdScanner records,
-            Consumer<Throwable> fatal) {
+    public SchemaRegistryWiring(BrokerCore core) {
+        this.core = core;
+        GrpcServiceFactory.Parts parts = core.parts();
+        SecurityWiring security = core.security();
+        Consumer<Throwable> fatal = core.fatal();
         SchemaRegistryConfig config = parts.config().registry();
-        this.security = security;
         endpoint = new SchemaRegistryEndpoint(config, security, fatal);
         checks = new BlockingTaskPool("schema-check", CHECK_THREADS, fatal);
         clientCalls = new BoundedVirtualThreadExecutor("schema-call", CALLS_MAX, fatal);
@@ -113,62 +116,89 @@ final class SchemaRegistryWiring {
                 Clock.SYSTEM,
                 security.authorizer().requests().unserved());
         ledLog = new SchemaLogLeaderServiceApi(
-                session::image, parts.registry(), offsets, Clock.SYSTEM, new SchemaRegistryGrpcCallRunner(brokerCalls));
+                session::image,
+                parts.registry(),
+                core.partitions().offsets(),
+                Clock.SYSTEM,
+                new SchemaRegistryGrpcCallRunner(brokerCalls));
         SchemaTaskExecutor work = new SchemaTaskExecutor(parsed, checks);
         reads = new SchemaRegistryReadService(store, work);
-        guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
+        guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records(), Clock.SYSTEM));
         validation = new ProduceSchemaValidator(store, parsed, clientCalls);
         changes = new SchemaRegistryWriteService(store, work, guards, new ClusterSchemaIdGate(session, store));
     }
 
-    /** See {@link SchemaLogLeaderServiceApi#skipIdsOfDamagedRecords}. */
-    CompletableFuture<Void> skipIdsOfDamagedRecords() {
-        return ledLog.skipIdsOfDamagedRecords();
-    }
-
-    /** This broker's copy of the registry. */
-    SchemaRegistryStore store() {
-        return store;
-    }
-
     /** Reads the topics as this broker, within its memory for readers. */
-    static TopicSchemaIdScanner records(
-            EmbeddedClientFactory clients, EmbeddedConsumerMemoryBudget budget, BrokerSession session) {
-        return new ConsumerSchemaIdScanner(() -> clients.asBroker(SEARCH_REQUEST_TIMEOUT), session::image, reader -> {
-            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = budget.open(new Tenant("the schema registry"))) {
-                reader.accept(memory);
-            }
-        });
+    private TopicSchemaIdScanner records() {
+        return new ConsumerSchemaIdScanner(
+                () -> core.ownClients().asBroker(SEARCH_REQUEST_TIMEOUT), session::image, reader -> {
+                    try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory =
+                            core.readBudget().open(new Tenant("the schema registry"))) {
+                        reader.accept(memory);
+                    }
+                });
     }
 
-    ProduceSchemaValidator validation() {
-        return validation;
+    /** Adds the registry to the broker's lifecycle, and fills the broker's hooks. */
+    public void connect() {
+        addTo(core.lifecycle());
+        BrokerHooks hooks = core.hooks();
+        hooks.validateRecordsWith(validation);
+        hooks.encodeRestRecordsWith(new RegistryRestSchemaEncoders(reads));
+        hooks.decodeConsoleRecordsWith(consoleDecoders());
+        hooks.skipLostSchemaIdsWith(ledLog::skipIdsOfDamagedRecords);
+        hooks.backUpSchemasWith(new SchemaRegistryBackupAdapter(store));
+        hooks.copyMirroredSchemasWith(mirrorCopiers()::of);
+        hooks.addListener(endpoint::describe);
     }
 
-    RestSchemaEncoders encoders() {
-        return new RegistryRestSchemaEncoders(reads);
+    /**
+     * With an external registry, all users share one cache. The built-in registry authorizes each user, so nothing is
+     * shared.
+     */
+    private Function<Lograft, RecordDecoder> consoleDecoders() {
+        Optional<SchemaRecordDecoder> shared = core.parts()
+                .config()
+                .operations()
+                .schemaRegistry()
+                .map(address -> SchemaRegistryHttpClient.of(address).decoder(DECODED_BYTES_MAX));
+        return cluster -> shared.orElseGet(
+                () -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), DECODED_BYTES_MAX));
     }
 
-    void addTo(BrokerLifecycle lifecycle, EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) {
+    private MirrorSchemaCopiers mirrorCopiers() {
+        MirrorSchemaCopiers copiers = new MirrorSchemaCopiers(
+                new MirrorClientConfigReader(
+                        core.parts().settings().atStart().find(MirrorSettingTable.MIRROR_CONFIG_DIR)),
+                store,
+                new ThreadPerTask("mirror-schemas", core.fatal()));
+        session.addListener((before, now, records) -> copiers.forgetEnded(now));
+        return copiers;
+    }
+
+    private void addTo(BrokerLifecycle lifecycle) {
         lifecycle.addService(
                 new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls)));
         lifecycle.addService(ledLog);
         lifecycle.addMetrics(detail ->
                 validation.metrics(topic -> session.image().topic(topic).isPresent()));
-        lifecycle.onStart(() -> start(timers, metrics, others));
+        lifecycle.onStart(this::start);
         lifecycle.onStop(StopStage.FRONTS, this::close);
     }
 
     /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
-    private void start(EventLoop timers, BrokerMetrics metrics, GrpcAndHttpListeners others) throws PortTakenException {
+    private void start() throws PortTakenException {
+        BrokerMetrics metrics = core.metrics();
         metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
         metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());
         metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
         metrics.register(Metric.SCHEMA_CHANGES, changes::changeCount);
         metrics.register(Metric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
         metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.PARSED_SCHEMAS.label(), parsed::usedBytes);
-        timers.scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
-        endpoint.open(new SchemaRegistryRestHandler(reads, changes, security.httpAuthenticator()::caller), others);
+        core.timers().scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
+        endpoint.open(
+                new SchemaRegistryRestHandler(reads, changes, core.security().httpAuthenticator()::caller),
+                core.listeners());
     }
 
     private void close() {
@@ -177,10 +207,5 @@ final class SchemaRegistryWiring {
         clientCalls.close();
         brokerCalls.close();
         checks.close();
-    }
-
-    /** Returns where the registry's REST API is served. */
-    public DescribeRestListenerResponse describeListener() {
-        return endpoint.describe();
     }
 }

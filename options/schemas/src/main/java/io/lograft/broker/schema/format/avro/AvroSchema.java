@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.format.avro;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.BoundedStringWriter;
 import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
@@ -11,7 +12,6 @@ import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.text.JsonText;
 import java.io.IOException;
 import java.util.List;

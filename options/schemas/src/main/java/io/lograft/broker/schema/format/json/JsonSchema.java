@@ -1,6 +1,7 @@
 package io.lograft.broker.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
@@ -9,7 +10,6 @@ import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
-import io.lograft.broker.schema.format.SchemaFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.lograft.broker.schema.format.parser;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
@@ -7,7 +8,6 @@ import io.lograft.broker.schema.format.ParsedSchema.Origin;
 import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import io.lograft.broker.schema.format.avro.AvroSchema;

@@ -1,8 +1,8 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.schema.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

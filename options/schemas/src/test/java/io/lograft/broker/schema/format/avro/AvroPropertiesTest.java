@@ -1,8 +1,8 @@
 package io.lograft.broker.schema.format.avro;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaDraws;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaProperties;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -6,12 +6,12 @@ import static io.lograft.broker.schema.format.Schemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.CompatibilityPolicy;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.Schemas;
 import io.lograft.broker.schema.format.parser.SchemaParser;

@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.UnknownFieldSet;
+import io.lograft.broker.decode.SchemaFormat;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
-import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.Schemas;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.Base64;

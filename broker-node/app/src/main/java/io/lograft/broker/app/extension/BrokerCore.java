@@ -1,0 +1,33 @@
+package io.lograft.broker.app.extension;
+
+import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.app.services.ProduceAndFetchServices;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
+import io.lograft.broker.metrics.BrokerMetrics;
+import java.util.function.Consumer;
+
+/**
+ * The parts of a broker on which an option builds. None of them has started yet.
+ *
+ * @param timers the loop that owns the metadata, which must never block
+ * @param ownClients creates SDK clients of this broker
+ * @param readBudget limits the memory of those clients' consumers
+ * @param fatal called when an invariant is broken
+ */
+public record BrokerCore(
+        GrpcServiceFactory.Parts parts,
+        ProduceAndFetchServices partitions,
+        SecurityWiring security,
+        GrpcAndHttpListeners listeners,
+        EmbeddedClientFactory ownClients,
+        EmbeddedConsumerMemoryBudget readBudget,
+        EventLoop timers,
+        BrokerMetrics metrics,
+        BrokerLifecycle lifecycle,
+        BrokerHooks hooks,
+        Consumer<Throwable> fatal) {}

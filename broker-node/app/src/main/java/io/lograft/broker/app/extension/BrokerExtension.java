@@ -1,0 +1,15 @@
+package io.lograft.broker.app.extension;
+
+import io.lograft.broker.console.ConsoleApiRoutes;
+
+/** Connects one option, such as schemas, to a broker. An instance serves one broker. */
+public interface BrokerExtension {
+    /**
+     * Creates the option's runtime, adds its services, metrics, start and stop to the lifecycle, and fills its hooks.
+     * The broker calls this once before it starts, in the order of the list of options.
+     */
+    void addTo(BrokerCore core);
+
+    /** Adds the option's routes to the web console. It needs no broker, so that the pages' types can be generated. */
+    void addConsoleRoutes(ConsoleApiRoutes routes);
+}

@@ -1,0 +1,111 @@
+package io.lograft.broker.app.extension;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.operations.GiveUpRangeHandler;
+import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
+import io.lograft.broker.rest.RestSchemaEncoders;
+import io.lograft.broker.service.ProduceSchemaValidation;
+import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordFault;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/** Fills the hooks of a broker that has no schema registry. It refuses everything that needs one. */
+enum MissingSchemaRegistry
+        implements
+                ProduceSchemaValidation, RestSchemaEncoders, GiveUpRangeHandler.SchemaIds, SchemaBackups,
+                MirrorSchemaCopier {
+    INSTANCE;
+
+    private static final String REASON = "this broker has no schema registry";
+
+    /** No record of a topic with validation can pass. */
+    @Override
+    public SchemaViolations check(String topic, TopicSchemaValidationRules rules, RecordBatch batch) {
+        List<RecordFault> named = IntStream.range(0, Math.min(batch.recordCount(), RecordFault.NAMED_MAX))
+                .mapToObj(index -> new RecordFault(index, REASON))
+                .toList();
+        return new SchemaViolations(named, batch.recordCount(), false);
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        return refused();
+    }
+
+    /** The metric for violations belongs to the registry. */
+    @Override
+    public void count(
+            String topic, Optional<Caller> sender, TopicSchemaValidationRules rules, SchemaViolations faults) {}
+
+    @Override
+    public Encoder of(Caller caller, String schema, String typeName) {
+        throw refusal();
+    }
+
+    @Override
+    public CompletableFuture<Void> skipThoseOfDamagedRecords() {
+        return refused();
+    }
+
+    /** Saves nothing. If the cluster has schemas, a restore point must not be written without them. */
+    @Override
+    public SchemaBackupWriter<?> writer(BackupContext context, Executor reader) {
+        return new SchemaBackupWriter<SchemaRegistryBackupFile>(
+                context,
+                Optional::empty,
+                () -> context.image()
+                                .get()
+                                .topic(InternalTopic.SCHEMAS.topicName())
+                                .isPresent()
+                        ? refused()
+                        : CompletableFuture.completedFuture(null),
+                file -> file);
+    }
+
+    @Override
+    public void restore(SchemaRegistryBackupFile saved, int jumpCount, long wallMs) {
+        if (saved.content().hasRemaining()) {
+            throw new RequestFailedException(ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + REASON);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> check() {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<List<String>> copyAll() {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> copyFor(String topic, List<RecordBatch> batches) {
+        return refused();
+    }
+
+    @Override
+    public CompletableFuture<Void> skipIds(int jumpCount) {
+        return refused();
+    }
+
+    private static <T> CompletableFuture<T> refused() {
+        return CompletableFuture.failedFuture(refusal());
+    }
+
+    private static RequestFailedException refusal() {
+        return new RequestFailedException(ErrorCode.INVALID_REQUEST, REASON);
+    }
+}

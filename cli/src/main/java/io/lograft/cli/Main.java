@@ -1,0 +1,59 @@
+package io.lograft.cli;
+
+import io.lograft.cli.apply.ApplyCommand;
+import io.lograft.cli.apply.ExportCommand;
+import io.lograft.cli.table.IcebergJobRunner;
+import io.lograft.client.Credentials;
+import io.lograft.options.Extensions;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The main class of the {@code lograft} command line: the {@link RootCommand} with all options. */
+public final class Main {
+    private Main() {}
+
+    public static void main(String[] args) {
+        runAndExit(args, IcebergJobRunner.MISSING);
+    }
+
+    /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
+    public static void runAndExit(String[] args, IcebergJobRunner tables) {
+        RootCommand.runAndExit(catalog(), args, tables);
+    }
+
+    /** Runs one command line and returns its exit status; never exits the JVM. */
+    public static int run(String[] args, Map<String, String> environment, OutputStream out, PrintStream err) {
+        return RootCommand.run(catalog(), args, environment, CommandOutputStream.to(out), err);
+    }
+
+    /**
+     * Runs one command line on behalf of one of Kafka's tools, and returns its exit status.
+     *
+     * @param credentials override those of a security directory
+     */
+    public static int run(
+            String[] args,
+            Map<String, String> environment,
+            Credentials credentials,
+            KafkaToolOutputFormat tool,
+            CommandOutputStream out,
+            PrintStream err) {
+        return RootCommand.runNested(catalog(), args, environment, credentials, tool, out, err)
+                .status();
+    }
+
+    /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
+    static CommandSpec parse(String... args) {
+        return RootCommand.parse(catalog(), args);
+    }
+
+    /** The commands {@code apply} and {@code export} are added here, because they span the core and several options. */
+    static CommandCatalog catalog() {
+        CommandCatalog catalog = CommandCatalog.of(Extensions.all());
+        catalog.addBefore("client", "apply", ApplyCommand::new);
+        catalog.addBefore("client", "export", ExportCommand::new);
+        return catalog;
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The main class of a broker.
+ */
+package io.lograft.cli.broker;

@@ -1,0 +1,29 @@
+package io.lograft.options.schemas;
+
+import io.lograft.broker.app.extension.BrokerCore;
+import io.lograft.broker.app.schema.wiring.SchemaRegistryWiring;
+import io.lograft.broker.console.ConsoleApiRoutes;
+import io.lograft.broker.console.schema.ConsoleSchemaRoutes;
+import io.lograft.cli.CliExtension;
+import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.schema.SchemaCommand;
+import io.lograft.cli.schema.SchemaRecordCodecs;
+
+/** The option for schemas: the registry, the validation of records, and their console routes and commands. */
+public final class SchemaExtension implements CliExtension {
+    @Override
+    public void addTo(BrokerCore core) {
+        new SchemaRegistryWiring(core).connect();
+    }
+
+    @Override
+    public void addConsoleRoutes(ConsoleApiRoutes routes) {
+        ConsoleSchemaRoutes.addTo(routes);
+    }
+
+    @Override
+    public void addCommands(CommandCatalog commands) {
+        commands.addBefore("client", "schema", SchemaCommand::new);
+        commands.convertRecordsWith(new SchemaRecordCodecs());
+    }
+}
