@@ -1,14 +1,14 @@
-// The table of all pages. A new page is a file of its own, and a line here.
+// The table of the core's pages. A new page is a file of its own, and a line here.
 import { acls, quotas, users } from "./access.js";
 import { broker } from "./broker.js";
 import { clients } from "./clients.js";
 import { cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
+import { OPTION_ENTRIES } from "./option-pages.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
 import { rights, role, roles } from "./roles.js";
-import { subject, subjects } from "./schemas.js";
 import { storage } from "./storage.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
@@ -17,10 +17,10 @@ import { transactions } from "./transactions.js";
 /** @import { Page } from "./requests.js" */
 
 /**
- * The entries of the menu, each with its pages by their names in the address. An entry opens its first page.
+ * The core's entries of the menu, each with its pages by their names in the address. An entry opens its first page.
  * @type {Record<string, Record<string, Page>>}
  */
-export const MENU = {
+const CORE_MENU = {
   Cluster: { cluster, broker },
   Topics: { topics, topic, records, "topic-settings": topicSettings },
   Groups: { groups, group },
@@ -32,9 +32,18 @@ export const MENU = {
   Access: { users, roles, role, acls, quotas },
   Mirrors: { mirrors, mirror },
   Storage: { storage },
-  Schemas: { subjects, subject },
   "Your rights": { rights },
 };
+
+/**
+ * The whole menu, with the entries of the broker's options.
+ * @type {Record<string, Record<string, Page>>}
+ */
+export const MENU = {};
+for (const [text, pages] of Object.entries(CORE_MENU)) {
+  for (const entry of OPTION_ENTRIES.filter(({ before }) => before === text)) MENU[entry.text] = entry.pages;
+  MENU[text] = pages;
+}
 
 /** The entries whose pages need the right to describe the cluster. */
 export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access", "Mirrors", "Storage"];

@@ -15,7 +15,7 @@ const KINDS = { "": "live subjects", all: "also softly deleted ones" };
 const REFRESH_MS = 30_000;
 
 /** @type {Page} */
-export const subjects = (params, left) => {
+const subjects = (params, left) => {
   const { failure, part } = feed("subjects", params, left);
   return [
     heading(
@@ -43,7 +43,7 @@ export const subjects = (params, left) => {
 };
 
 /** @type {Page} */
-export const subject = (params, left) => {
+const subject = (params, left) => {
   const { failure, part } = feed("subject", params, left, REFRESH_MS);
   return [
     heading(
@@ -115,3 +115,6 @@ function title({ shown, against }) {
 function linesOf({ type, text }) {
   return (type === "PROTOBUF" ? text.trimEnd() : indented(text)).split(/\r?\n/);
 }
+
+/** @type {import("./option-pages.js").MenuEntry} */
+export default { text: "Schemas", before: "Your rights", pages: { subjects, subject } };

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whoever writes an alert looks metrics up in one page; it has all of them, and the alerts have no others. */
 class DocumentedMetricsTest {
-    private static final Path ROOT = Path.of("../..");
+    private static final Path ROOT = Path.of("..");
     private static final Pattern METRIC = Pattern.compile("\\blograft_[a-z_]+");
     private static final Pattern ALERT = Pattern.compile("\\bLograft[A-Z][A-Za-z]+");
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.metrics;
 
+import io.lograft.options.Extensions;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,7 +10,7 @@ final class MetricReference {
     private static final String INTRODUCTION = """
             # Metrics
 
-            <!-- DocumentedMetricsTest writes this page from Metric.java. Do not edit it. -->
+            <!-- DocumentedMetricsTest writes this page from Metric.java and the options' metrics. Do not edit it. -->
 
             Every broker serves these metrics at `GET /metrics` on its HTTP port (7402), in Prometheus's text format.
             [Monitoring and alerts](../book/monitoring.md) covers the alert rules and the dashboard.
@@ -24,11 +25,13 @@ final class MetricReference {
 
     static String page() {
         StringBuilder page = new StringBuilder(INTRODUCTION);
-        for (Metric.Section section : Metric.Section.values()) {
+        for (MetricDefinition.Section section : MetricDefinition.Section.values()) {
             page.append("\n## ")
                     .append(opening(section))
                     .append("\n\n| metric | type | labels | meaning |\n|---|---|---|---|\n");
-            Stream.of(Metric.values())
+            Stream.concat(
+                            Stream.of(Metric.values()),
+                            Extensions.all().stream().flatMap(option -> option.metrics().stream()))
                     .filter(metric -> metric.section() == section)
                     .map(MetricReference::row)
                     .forEach(page::append);
@@ -36,7 +39,7 @@ final class MetricReference {
         return page.toString();
     }
 
-    private static String opening(Metric.Section section) {
+    private static String opening(MetricDefinition.Section section) {
         return switch (section) {
             case CLUSTER ->
                 "Cluster\n\nEvery broker reports these cluster-wide values. Aggregate them with `max()`, not `sum()`.";
@@ -86,7 +89,7 @@ final class MetricReference {
         };
     }
 
-    private static String row(Metric metric) {
+    private static String row(MetricDefinition metric) {
         return "| `%s` | %s | %s | %s |\n"
                 .formatted(
                         metric.baseName(),

@@ -89,7 +89,10 @@ final class MessageParsingTest {
     private static List<Path> mainSources() throws IOException {
         List<Path> sources = new ArrayList<>(ClassNamesTest.mainSources());
         for (String folder : List.of(
-                "client/python/lograft", "client/node/src", "broker-node/inspection/src/main/resources/console")) {
+                "client/python/lograft",
+                "client/node/src",
+                "broker-node/inspection/src/main/resources/console",
+                "options/schemas/src/main/resources/console")) {
             try (Stream<Path> files = Files.walk(Shell.ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().matches(".*\\.(py|ts|js)")).forEach(sources::add);
             }

@@ -45,10 +45,10 @@ public interface BrokerMetrics {
         public void transactionResolved() {}
 
         @Override
-        public void register(Metric metric, DoubleSupplier value) {}
+        public void register(MetricDefinition metric, DoubleSupplier value) {}
 
         @Override
-        public void register(Metric metric, String label, DoubleSupplier value) {}
+        public void register(MetricDefinition metric, String label, DoubleSupplier value) {}
 
         @Override
         public void register(Metric metric, String label, TimeHistogram times) {}
@@ -94,10 +94,10 @@ public interface BrokerMetrics {
     void transactionResolved();
 
     /** Registers a gauge or a counter that is read at each scrape. */
-    void register(Metric metric, DoubleSupplier value);
+    void register(MetricDefinition metric, DoubleSupplier value);
 
     /** Registers a gauge or a counter for one value of the metric's only label. */
-    void register(Metric metric, String label, DoubleSupplier value);
+    void register(MetricDefinition metric, String label, DoubleSupplier value);
 
     /** Registers a histogram for one value of the metric's only label. */
     void register(Metric metric, String label, TimeHistogram times);

@@ -3,11 +3,11 @@ package io.lograft.broker.metrics;
 import java.util.List;
 
 /**
- * Defines a broker's metrics, except for the standard ones of the JVM, the process and the gRPC server. The help text
+ * Defines the metrics of a broker's core, except for the standard ones of the JVM, the process and the gRPC server. The help text
  * in the scraped output and {@code docs/reference/metrics.md} are derived from these definitions. The last word of a
  * metric's name is its unit.
  */
-public enum Metric {
+public enum Metric implements MetricDefinition {
     OFFLINE(Section.CLUSTER, Type.GAUGE, "lograft_offline_partitions", "Partitions without a leader."),
     BELOW_MINIMUM(
             Section.CLUSTER,
@@ -367,37 +367,6 @@ public enum Metric {
             "queue",
             "topic",
             "partition"),
-    SCHEMAS(Section.SCHEMAS, Type.GAUGE, "lograft_schemas", "Schemas that have an id."),
-    SCHEMA_VERSIONS(
-            Section.SCHEMAS,
-            Type.GAUGE,
-            "lograft_schema_versions",
-            "Versions of all subjects, with the softly deleted ones."),
-    SCHEMA_BYTES(
-            Section.SCHEMAS,
-            Type.GAUGE,
-            "lograft_schema_registry_bytes",
-            "The registry's size, whose limit is 64 MiB."),
-    SCHEMA_CHANGES(
-            Section.SCHEMAS,
-            Type.COUNTER,
-            "lograft_schema_changes",
-            "Registrations, deletions, imports and changes of settings through this broker."),
-    REFUSED_SCHEMAS(
-            Section.SCHEMAS,
-            Type.COUNTER,
-            "lograft_refused_schemas",
-            "Registrations that this broker has refused as invalid or incompatible."),
-
-    INVALID_RECORDS(
-            Section.SCHEMAS,
-            Type.COUNTER,
-            "lograft_schema_invalid_records",
-            "Records that failed schema validation. The outcome is refused or written. A record that is sent again counts again.",
-            "topic",
-            "user",
-            "client_id",
-            "outcome"),
     MIRROR_LAG_TIME(
             Section.MIRRORS,
             Type.GAUGE,
@@ -738,34 +707,6 @@ public enum Metric {
             "Connections and calls that a limit refused or ended.",
             "limit");
 
-    /** The part of the reference that lists a metric. */
-    enum Section {
-        CLUSTER,
-        BROKER,
-        RECORDS,
-        REQUESTS,
-        CLIENTS,
-        TOPICS,
-        GROUPS,
-        TRANSACTIONS,
-        QUEUES,
-        SCHEMAS,
-        MIRRORS,
-        DISKS,
-        COMPACTION,
-        REMOTE,
-        SECURITY,
-        LIMITS
-    }
-
-    /** The types of Prometheus. */
-    enum Type {
-        GAUGE,
-        COUNTER,
-        SUMMARY,
-        HISTOGRAM
-    }
-
     private final Section section;
     private final Type type;
     private final String baseName;
@@ -782,24 +723,28 @@ public enum Metric {
         this.labels = List.of(labels);
     }
 
-    Section section() {
+    @Override
+    public Section section() {
         return section;
     }
 
-    Type type() {
+    @Override
+    public Type type() {
         return type;
     }
 
-    /** The name without the suffix that a counter gets. */
-    String baseName() {
+    @Override
+    public String baseName() {
         return baseName;
     }
 
-    String description() {
+    @Override
+    public String description() {
         return description;
     }
 
-    List<String> labels() {
+    @Override
+    public List<String> labels() {
         return labels;
     }
 }

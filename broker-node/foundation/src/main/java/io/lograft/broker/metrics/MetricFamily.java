@@ -16,8 +16,8 @@ public final class MetricFamily {
     private final StringBuilder text = new StringBuilder();
 
     /** Creates a family without values. */
-    public MetricFamily(Metric metric) {
-        this.name = metric.baseName() + (metric.type() == Metric.Type.COUNTER ? "_total" : "");
+    public MetricFamily(MetricDefinition metric) {
+        this.name = metric.baseName() + (metric.type() == MetricDefinition.Type.COUNTER ? "_total" : "");
         this.labels = metric.labels();
         String type = metric.type().name().toLowerCase(Locale.ROOT);
         text.append("# HELP " + name + " " + metric.description() + "\n# TYPE " + name + " " + type + "\n");

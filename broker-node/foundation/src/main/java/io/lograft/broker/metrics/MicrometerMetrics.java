@@ -198,12 +198,12 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     }
 
     @Override
-    public void register(Metric metric, DoubleSupplier value) {
+    public void register(MetricDefinition metric, DoubleSupplier value) {
         register(metric, Tags.empty(), value);
     }
 
     @Override
-    public void register(Metric metric, String label, DoubleSupplier value) {
+    public void register(MetricDefinition metric, String label, DoubleSupplier value) {
         register(metric, Tags.of(metric.labels().getFirst(), label), value);
     }
 
@@ -214,9 +214,9 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
                 .put(label, times);
     }
 
-    private void register(Metric metric, Tags tags, DoubleSupplier value) {
+    private void register(MetricDefinition metric, Tags tags, DoubleSupplier value) {
         suppliers.add(value);
-        if (metric.type() == Metric.Type.COUNTER) {
+        if (metric.type() == MetricDefinition.Type.COUNTER) {
             FunctionCounter.builder(metric.baseName(), value, DoubleSupplier::getAsDouble)
                     .description(metric.description())
                     .tags(tags)

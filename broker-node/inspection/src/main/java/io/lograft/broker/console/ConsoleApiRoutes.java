@@ -2,7 +2,9 @@ package io.lograft.broker.console;
 
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.broker.report.RemoteStorageJson;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -17,6 +19,8 @@ public final class ConsoleApiRoutes {
     final Map<String, Route<?>> views = new LinkedHashMap<>();
     /** The POST routes, by path. */
     final Map<String, Route<?>> changes = new LinkedHashMap<>();
+
+    private final List<String> pageFiles = new ArrayList<>();
 
     /** A handler with its response type, from which the pages' {@code answers.d.ts} is generated. */
     record Route<A extends Record>(Class<A> responseType, Function<ConsoleRequest, A> work) {}
@@ -162,6 +166,26 @@ public final class ConsoleApiRoutes {
                 request -> new ConsoleSecurityActions(request).setQuota());
         change("delete-acl", request -> new ConsoleSecurityActions(request).deleteAcl());
         change("delete-quota", request -> new ConsoleSecurityActions(request).deleteQuota());
+    }
+
+    /**
+     * Adds an option's entry to the menu.
+     *
+     * @param file a script in the resource folder {@code console}, whose default export is a {@code MenuEntry}
+     */
+    public void pages(String file) {
+        pageFiles.add(file);
+    }
+
+    /** Returns the script {@code option-pages.js}, which gives the browser the options' entries. */
+    String optionPages() {
+        StringBuilder imports = new StringBuilder();
+        List<String> names = new ArrayList<>();
+        for (String file : pageFiles) {
+            names.add("entry" + names.size());
+            imports.append("import " + names.getLast() + " from \"./" + file + "\";\n");
+        }
+        return imports + "export const OPTION_ENTRIES = [" + String.join(", ", names) + "];\n";
     }
 
     /** Adds a GET route. */

@@ -126,7 +126,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
                 .addWithoutSignIn(this, "POST", "/api/sign-in-by-id-token", SESSION, this::beginSessionByIdToken)
                 .addWithoutSignIn(this, "GET", "/api/sign-in-options", SESSION, request -> json(signInOptions))
                 .addWithoutSignIn(this, "POST", "/api/sign-out", SESSION, this::endSession)
-                .otherwise(this, ConsoleHandler::file);
+                .otherwise(this, request -> file(request, api));
     }
 
     @Override
@@ -261,11 +261,14 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
         return WebResponse.of(200, "application/json; charset=utf-8", Json.write(document));
     }
 
-    private static WebResponse file(WebRequest request) {
+    private static WebResponse file(WebRequest request, ConsoleApiRoutes api) {
         if (!request.isRead()) {
             throw HttpRouter.wrongMethod(HttpRouter.READS);
         }
         String path = request.path().equals("/") ? "/index.html" : request.path();
+        if (path.equals("/option-pages.js")) {
+            return WebResponse.of(200, TYPES.get("js") + "; charset=utf-8", api.optionPages());
+        }
         Matcher name = FILE.matcher(path);
         try (InputStream in = name.matches() ? ConsoleHandler.class.getResourceAsStream("/console" + path) : null) {
             return in == null

@@ -9,6 +9,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.api.access.InProcessGrpcInvoker;
+import io.lograft.broker.api.access.RpcAccessRules;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.cluster.TopicWriteRules;
 import io.lograft.broker.concurrent.Clock;
@@ -81,7 +82,8 @@ abstract class RestApiRig {
                 new RestApi.Senders(
                         request -> CallerIdentity.anonymous("127.0.0.1"),
                         request -> request.header("Host").isEmpty()),
-                new InProcessGrpcInvoker(List.of(service, log.metadata()), () -> isCutOff, feedingMax),
+                new InProcessGrpcInvoker(
+                        List.of(service, log.metadata()), new RpcAccessRules(), () -> isCutOff, feedingMax),
                 new RestWriteEndpoints(
                         new RestRecordValidator(name -> topic, () -> barrier.get(), new MarkedValues(), Clock.SYSTEM),
                         (caller, schema, typeName) -> json -> encode(schema + typeName, json),

@@ -4,10 +4,13 @@ import io.lograft.broker.app.extension.BrokerCore;
 import io.lograft.broker.app.schema.wiring.SchemaRegistryWiring;
 import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.console.schema.ConsoleSchemaRoutes;
+import io.lograft.broker.metrics.MetricDefinition;
+import io.lograft.broker.schema.SchemaMetric;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
 import io.lograft.cli.schema.SchemaCommand;
 import io.lograft.cli.schema.SchemaRecordCodecs;
+import java.util.List;
 
 /** The option for schemas: the registry, the validation of records, and their console routes and commands. */
 public final class SchemaExtension implements CliExtension {
@@ -19,6 +22,11 @@ public final class SchemaExtension implements CliExtension {
     @Override
     public void addConsoleRoutes(ConsoleApiRoutes routes) {
         ConsoleSchemaRoutes.addTo(routes);
+    }
+
+    @Override
+    public List<MetricDefinition> metrics() {
+        return List.of(SchemaMetric.values());
     }
 
     @Override

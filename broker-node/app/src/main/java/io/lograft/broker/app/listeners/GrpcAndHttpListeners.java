@@ -202,7 +202,8 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
 
     /** Returns in-process access to the gRPC services, for another protocol front. Call it after the start. */
     public InProcessGrpcInvoker localCalls() {
-        return new InProcessGrpcInvoker(services, readiness::isCutOff, RestApi.WRITE_ACCEPT_TIMEOUT);
+        return new InProcessGrpcInvoker(
+                services, security.accessRules(), readiness::isCutOff, RestApi.WRITE_ACCEPT_TIMEOUT);
     }
 
     /** Where this process itself reaches the gRPC listener. */

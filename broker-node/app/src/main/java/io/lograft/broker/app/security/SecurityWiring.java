@@ -15,6 +15,7 @@ import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.access.login.JwtAuthenticator;
 import io.lograft.broker.access.login.UserCertificateExpiryTracker;
 import io.lograft.broker.api.access.GrpcAuthInterceptor;
+import io.lograft.broker.api.access.RpcAccessRules;
 import io.lograft.broker.api.access.SecurityServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -90,6 +91,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final Optional<CertificateAuthenticator> certificateAuth;
     private final Optional<AsyncAuditSink> auditOutput;
     private final BrokerAuthorizer authorizer;
+    private final RpcAccessRules accessRules = new RpcAccessRules();
     private final EventLoop loop;
     private final BlockingTaskPool passwordWorker;
     private final BlockingTaskPool tokenWorker;
@@ -237,12 +239,18 @@ public final class SecurityWiring implements AutoCloseable {
         return authorizer;
     }
 
+    /** The rules of the gRPC methods, to which an option adds those of its services. */
+    public RpcAccessRules accessRules() {
+        return accessRules;
+    }
+
     public Optional<BrokerTls> tls() {
         return tls;
     }
 
     public GrpcAuthInterceptor newGate(LeaderReadinessGate leaderWaits) {
         return new GrpcAuthInterceptor(
+                accessRules,
                 credentialAuth,
                 certificateAuth,
                 transport.proxiedAddresses(),

@@ -61,6 +61,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
     private record Peer(String host, boolean isEncrypted, Lazy<CallerIdentity> certified, ConnectionMeters meters) {}
 
     private final BrokerAuthorizer authorizer;
+    private final RpcAccessRules rules;
     private final CredentialAuthenticator credentialAuth;
     private final Optional<CertificateAuthenticator> certificateAuth;
     private final ProxiedClientAddresses proxiedAddresses;
@@ -77,6 +78,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
      * @param mayUsePlaintext whether a plaintext peer that claims this broker id is trusted without proof
      */
     public GrpcAuthInterceptor(
+            RpcAccessRules rules,
             CredentialAuthenticator credentialAuth,
             Optional<CertificateAuthenticator> certificateAuth,
             ProxiedClientAddresses proxiedAddresses,
@@ -85,6 +87,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
             RenewalTickets tickets,
             EventLoop timers) {
         this.authorizer = credentialAuth.authorizer();
+        this.rules = rules;
         this.credentialAuth = credentialAuth;
         this.certificateAuth = certificateAuth;
         this.proxiedAddresses = proxiedAddresses;
@@ -103,7 +106,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         if (!isCutOff) {
             isCutOff = true;
             open.stream()
-                    .filter(call -> IsolatedBrokerCallPolicy.isEnded(call.getMethodDescriptor()))
+                    .filter(call -> IsolatedBrokerCallPolicy.isEnded(rules, call.getMethodDescriptor()))
                     .forEach(call -> call.endBetweenEvents(IsolatedBrokerCallPolicy.FAILURE));
         }
     }
@@ -143,7 +146,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-        RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
+        RpcAccessRule<Q, R> rule = rules.of(method);
         if (rule.audience() == RpcAccessRule.Audience.ANYBODY) {
             return authorizer.isEnforcing() ? serveWithoutReading(call, headers, next) : next.startCall(call, headers);
         }
@@ -166,7 +169,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                             + claimed.getAsInt()));
             return gated.listener();
         }
-        Optional<Failure> starting = StartingBrokerCallPolicy.check(authorizer, method);
+        Optional<Failure> starting = StartingBrokerCallPolicy.check(authorizer, rules, method);
         if (starting.isPresent()) {
             gated.end(starting.get());
             return gated.listener();

@@ -39,11 +39,14 @@ public final class InProcessGrpcInvoker {
     private static final long POLL_INTERVAL_MS = 50;
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final RpcAccessRules rules;
     private final BooleanSupplier isCutOff;
     private final Duration acceptTimeout;
 
     /** Creates an invoker that cancels a call if the service has not accepted all its requests within the timeout. */
-    public InProcessGrpcInvoker(List<BindableService> services, BooleanSupplier isCutOff, Duration acceptTimeout) {
+    public InProcessGrpcInvoker(
+            List<BindableService> services, RpcAccessRules rules, BooleanSupplier isCutOff, Duration acceptTimeout) {
+        this.rules = rules;
         this.acceptTimeout = acceptTimeout;
         this.isCutOff = isCutOff;
         services.stream()
@@ -59,7 +62,7 @@ public final class InProcessGrpcInvoker {
      */
     public <Q, R> List<R> call(
             Caller caller, MethodDescriptor<Q, R> method, List<Q> requests, BooleanSupplier isDisconnected) {
-        RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
+        RpcAccessRule<Q, R> rule = rules.of(method);
         admit(caller, method);
         Exchange<Q, R> exchange = new Exchange<>(method, acceptTimeout);
         AuthorizationContext<R> authorization = new AuthorizationContext<>(caller, exchange::sendMessage);
@@ -91,9 +94,9 @@ public final class InProcessGrpcInvoker {
 
     /** Throws as {@link #call} would before it looks at a request. A front calls this before it prepares a costly one. */
     public <Q, R> void admit(Caller caller, MethodDescriptor<Q, R> method) {
-        RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
+        RpcAccessRule<Q, R> rule = rules.of(method);
         caller.authorizer().lackOfMetadata().ifPresent(RequestFailedException::raise);
-        StartingBrokerCallPolicy.check(caller.authorizer(), method).ifPresent(RequestFailedException::raise);
+        StartingBrokerCallPolicy.check(caller.authorizer(), rules, method).ifPresent(RequestFailedException::raise);
         if (isCutOff.getAsBoolean() && IsolatedBrokerCallPolicy.isRefused(method)) {
             throw new RequestFailedException(IsolatedBrokerCallPolicy.FAILURE);
         }

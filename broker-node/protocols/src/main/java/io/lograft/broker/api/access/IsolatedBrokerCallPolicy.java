@@ -26,9 +26,9 @@ final class IsolatedBrokerCallPolicy {
      * Returns whether an open call of this method is ended. A relayed stream is left to the broker that serves it, and
      * gRPC's built-in services do not depend on the cluster.
      */
-    static boolean isEnded(MethodDescriptor<?, ?> method) {
+    static boolean isEnded(RpcAccessRules rules, MethodDescriptor<?, ?> method) {
         return method.getFullMethodName().startsWith("lograft.")
                 && !method.getType().serverSendsOneMessage()
-                && RpcAccessRules.of(method).audience() == RpcAccessRule.Audience.SIGNED_IN;
+                && rules.of(method).audience() == RpcAccessRule.Audience.SIGNED_IN;
     }
 }

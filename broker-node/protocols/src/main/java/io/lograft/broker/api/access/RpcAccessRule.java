@@ -25,7 +25,7 @@ import java.util.function.ToIntBiFunction;
  * Specifies the required permissions, the response filter and the quota of one gRPC method. Built once in
  * {@link RpcAccessRules}, and read-only afterwards.
  */
-final class RpcAccessRule<Q, R> {
+public final class RpcAccessRule<Q, R> {
     /** The callers that may begin a call. */
     enum Audience {
         ANYBODY,

@@ -56,8 +56,6 @@ import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreServiceGrpc;
-import io.lograft.proto.v1.SchemaLogServiceGrpc;
-import io.lograft.proto.v1.SchemaServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.TransactRequest;
@@ -70,11 +68,14 @@ import java.util.stream.Stream;
 /**
  * The table of the permissions and quotas of all gRPC methods, as documented in
  * {@code docs/reference/access-control.md}. A method without a rule is denied.
+ *
+ * <p>The options add their rules before the broker starts. After that, any thread may read the table.
  */
-final class RpcAccessRules {
-    private static final Map<String, RpcAccessRule<?, ?>> RULES = new HashMap<>();
+public final class RpcAccessRules {
+    private final Map<String, RpcAccessRule<?, ?>> rules = new HashMap<>();
 
-    static {
+    /** Creates the table with the core's rules. */
+    public RpcAccessRules() {
         records();
         metadata();
         groups();
@@ -84,17 +85,14 @@ final class RpcAccessRules {
         mirrors();
         remoteStorage();
         restores();
-        schemas();
         operations();
         betweenBrokers();
     }
 
-    private RpcAccessRules() {}
-
     @SuppressWarnings("unchecked") // The key names the method, and with it its types.
-    static <Q, R> RpcAccessRule<Q, R> of(MethodDescriptor<Q, R> method) {
+    <Q, R> RpcAccessRule<Q, R> of(MethodDescriptor<Q, R> method) {
         String name = method.getFullMethodName();
-        RpcAccessRule<Q, R> rule = (RpcAccessRule<Q, R>) RULES.get(name);
+        RpcAccessRule<Q, R> rule = (RpcAccessRule<Q, R>) rules.get(name);
         if (rule != null) {
             return rule;
         }
@@ -107,7 +105,7 @@ final class RpcAccessRules {
         return new RpcAccessRule<>(needsNoRight ? RpcAccessRule.Audience.SIGNED_IN : RpcAccessRule.Audience.NOBODY);
     }
 
-    private static void records() {
+    private void records() {
         // A producer id grants no access, and denying a batch later gives an error that names the topic.
         users(ProduceServiceGrpc.getAllocateProducerIdMethod());
         users(ProduceServiceGrpc.getProduceMethod())
@@ -142,7 +140,7 @@ final class RpcAccessRules {
         users(LogServiceGrpc.getRenewCredentialsMethod());
     }
 
-    private static void metadata() {
+    private void metadata() {
         users(MetadataServiceGrpc.getDescribeClusterMethod())
                 .exemptFromConnectionLimits()
                 .filtersResponse(ResponseAclFilters::cluster);
@@ -154,7 +152,7 @@ final class RpcAccessRules {
         users(MetadataServiceGrpc.getListOffsetsMethod()).filtersRequest(PerItemAclChecks::listOffsets);
     }
 
-    private static void groups() {
+    private void groups() {
         users(GroupServiceGrpc.getFindCoordinatorMethod()).onGroup(DESCRIBE, FindCoordinatorRequest::getGroupId);
         users(GroupServiceGrpc.getConsumerHeartbeatMethod())
                 .onGroup(READ, ConsumerHeartbeatRequest::getGroupId)
@@ -182,7 +180,7 @@ final class RpcAccessRules {
                                 .ifPresent(RequestFailedException::raise)));
     }
 
-    private static void queues() {
+    private void queues() {
         users(QueueServiceGrpc.getLeaseRecordsMethod())
                 .checks(QueueAclChecks::lease)
                 .readsRecords();
@@ -210,7 +208,7 @@ final class RpcAccessRules {
         users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
     }
 
-    private static void transactions() {
+    private void transactions() {
         users(TransactionServiceGrpc.getFindTransactionCoordinatorMethod()).checks(TransactionAclChecks::find);
         users(TransactionServiceGrpc.getInitTransactionsMethod())
                 .onTransactionalId(WRITE, InitTransactionsRequest::getTransactionalId);
@@ -239,7 +237,7 @@ final class RpcAccessRules {
                 .writesRecords();
     }
 
-    private static void administration() {
+    private void administration() {
         users(AdminServiceGrpc.getCreateTopicsMethod())
                 .filtersRequest(PerItemAclChecks::createTopics)
                 .changesMetadata((image, request) -> request.getTopicsList().stream()
@@ -280,7 +278,7 @@ final class RpcAccessRules {
         users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
     }
 
-    private static void mirrors() {
+    private void mirrors() {
         users(MirrorServiceGrpc.getCreateMirrorMethod())
                 .onCluster(ALTER)
                 .checks((call, request) -> {
@@ -305,7 +303,7 @@ final class RpcAccessRules {
         brokers(MirrorServiceGrpc.getReportCopiesMethod());
     }
 
-    private static void remoteStorage() {
+    private void remoteStorage() {
         users(RemoteStorageServiceGrpc.getDescribeStorageMethod()).onCluster(DESCRIBE);
         // Both send requests to the store with the brokers' credentials, which may cost money.
         users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
@@ -315,7 +313,7 @@ final class RpcAccessRules {
         brokers(BackupServiceGrpc.getReadPointPartsMethod());
     }
 
-    private static void restores() {
+    private void restores() {
         // The permission to create a topic must not reveal deleted records.
         users(RestoreServiceGrpc.getRestoreTopicMethod())
                 .checks((call, request) -> {
@@ -346,13 +344,7 @@ final class RpcAccessRules {
                 .changesMetadata();
     }
 
-    /** Adds the schema registry's rules. The service authorizes each subject itself, as it does for the REST API. */
-    private static void schemas() {
-        SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> users(method));
-        SchemaLogServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> brokers(method));
-    }
-
-    private static void operations() {
+    private void operations() {
         users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
         users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
         users(DiagnosticsServiceGrpc.getListClientsMethod())
@@ -418,7 +410,7 @@ final class RpcAccessRules {
         users(SecurityServiceGrpc.getDescribeSecurityMethod()).onCluster(DESCRIBE);
     }
 
-    private static void betweenBrokers() {
+    private void betweenBrokers() {
         brokers(ControllerServiceGrpc.getSessionMethod()).checks((call, request) -> {
             if (request.hasRegister()) {
                 requireBroker(call.caller(), request.getRegister().getBrokerId());
@@ -453,16 +445,18 @@ final class RpcAccessRules {
         }
     }
 
-    private static <Q, R> RpcAccessRule<Q, R> users(MethodDescriptor<Q, R> method) {
+    /** Lets signed-in users call the method, and returns its rule for further checks. */
+    public <Q, R> RpcAccessRule<Q, R> users(MethodDescriptor<Q, R> method) {
         return add(method, new RpcAccessRule<>(RpcAccessRule.Audience.SIGNED_IN));
     }
 
-    private static <Q, R> RpcAccessRule<Q, R> brokers(MethodDescriptor<Q, R> method) {
+    /** Lets only brokers call the method. */
+    public <Q, R> RpcAccessRule<Q, R> brokers(MethodDescriptor<Q, R> method) {
         return add(method, new RpcAccessRule<>(RpcAccessRule.Audience.BROKERS));
     }
 
-    private static <Q, R> RpcAccessRule<Q, R> add(MethodDescriptor<Q, R> method, RpcAccessRule<Q, R> rule) {
-        RULES.put(method.getFullMethodName(), rule);
+    private <Q, R> RpcAccessRule<Q, R> add(MethodDescriptor<Q, R> method, RpcAccessRule<Q, R> rule) {
+        rules.put(method.getFullMethodName(), rule);
         return rule;
     }
 }

@@ -44,12 +44,12 @@ final class StartingBrokerCallPolicy {
     private StartingBrokerCallPolicy() {}
 
     /** Returns the failure with which the call is rejected, if the broker is still starting. */
-    static Optional<Failure> check(BrokerAuthorizer authorizer, MethodDescriptor<?, ?> method) {
-        return authorizer.checkStarted().filter(starting -> !isServed(method));
+    static Optional<Failure> check(BrokerAuthorizer authorizer, RpcAccessRules rules, MethodDescriptor<?, ?> method) {
+        return authorizer.checkStarted().filter(starting -> !isServed(rules, method));
     }
 
-    static boolean isServed(MethodDescriptor<?, ?> method) {
-        return RpcAccessRules.of(method).audience() != RpcAccessRule.Audience.SIGNED_IN
+    static boolean isServed(RpcAccessRules rules, MethodDescriptor<?, ?> method) {
+        return rules.of(method).audience() != RpcAccessRule.Audience.SIGNED_IN
                 || method.getFullMethodName().startsWith("grpc.")
                 || method.getFullMethodName().startsWith(GrpcRelayHandlerRegistry.PREFIX)
                 || SERVICES.contains(method.getServiceName())

@@ -26,7 +26,7 @@ class IsolatedBrokerCallPolicyTest {
                                 ControllerServiceGrpc.getServiceDescriptor(),
                                 TransactionPeerServiceGrpc.getServiceDescriptor())
                         .flatMap(service -> service.getMethods().stream())
-                        .filter(IsolatedBrokerCallPolicy::isEnded)
+                        .filter(method -> IsolatedBrokerCallPolicy.isEnded(new RpcAccessRules(), method))
                         .map(method -> method.getBareMethodName()))
                 .containsExactlyInAnyOrder(
                         "Publish",

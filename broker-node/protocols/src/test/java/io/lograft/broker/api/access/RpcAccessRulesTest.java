@@ -25,9 +25,11 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class RpcAccessRulesTest {
+    private static final RpcAccessRules RULES = new RpcAccessRules();
+
     @Test
     void aMethodWithoutARuleIsRefusedEvenToASuperUser() {
-        RpcAccessRule<?, ?> rule = RpcAccessRules.of(AdminServiceGrpc.getDrainBrokerMethod().toBuilder()
+        RpcAccessRule<?, ?> rule = RULES.of(AdminServiceGrpc.getDrainBrokerMethod().toBuilder()
                 .setFullMethodName("lograft.v1.AdminService/New")
                 .build());
         assertThatThrownBy(() -> rule.admit(new TestAccess(SecurityMode.REQUIRED).caller("admin", "")))
@@ -39,7 +41,7 @@ class RpcAccessRulesTest {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put();
 
-        RpcAccessRules.of(AdminServiceGrpc.getAlterTopicMethod())
+        RULES.of(AdminServiceGrpc.getAlterTopicMethod())
                 .authorize(
                         new AuthorizationContext<>(access.caller("admin", ""), answer -> {}),
                         AlterTopicRequest.newBuilder()
@@ -60,7 +62,7 @@ class RpcAccessRulesTest {
     void anOperatorsAbortIsAuditedWithItsIdAndDeniedToTheProducer() {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put(AccessRule.allow("alice", Operation.WRITE, "transactional-id:billing-1"));
-        Consumer<String> abortAs = user -> RpcAccessRules.of(TransactionServiceGrpc.getAbortTransactionMethod())
+        Consumer<String> abortAs = user -> RULES.of(TransactionServiceGrpc.getAbortTransactionMethod())
                 .authorize(
                         new AuthorizationContext<>(access.caller(user, ""), answer -> {}),
                         AbortTransactionRequest.newBuilder()
@@ -96,7 +98,7 @@ class RpcAccessRulesTest {
         access.put(
                 AccessRule.allow("operator", Operation.DESCRIBE, "cluster"),
                 AccessRule.allow("shop", Operation.READ, "topic:*"));
-        Consumer<String> listAs = user -> RpcAccessRules.of(DiagnosticsServiceGrpc.getListClientsMethod())
+        Consumer<String> listAs = user -> RULES.of(DiagnosticsServiceGrpc.getListClientsMethod())
                 .authorize(
                         new AuthorizationContext<>(access.caller(user, ""), answer -> {}),
                         ListClientsRequest.getDefaultInstance());
@@ -114,7 +116,7 @@ class RpcAccessRulesTest {
                 AccessRule.allow("operator", Operation.DESCRIBE_CONFIGS, "cluster"),
                 AccessRule.allow("watcher", Operation.DESCRIBE, "cluster"),
                 AccessRule.allow("auditor", Operation.DESCRIBE_CONFIGS, "cluster"));
-        Consumer<String> askAs = user -> RpcAccessRules.of(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
+        Consumer<String> askAs = user -> RULES.of(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
                 .authorize(
                         new AuthorizationContext<>(access.caller(user, ""), answer -> {}),
                         DiagnoseBrokerRequest.getDefaultInstance());
@@ -130,7 +132,7 @@ class RpcAccessRulesTest {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put(AccessRule.allow("alice", Operation.WRITE, "orders"));
         access.put(AccessRule.allow("bob", Operation.WRITE, "transactional-id:n"));
-        Consumer<PublishBatchRequest.Builder> send = batch -> RpcAccessRules.of(LogServiceGrpc.getPublishBatchMethod())
+        Consumer<PublishBatchRequest.Builder> send = batch -> RULES.of(LogServiceGrpc.getPublishBatchMethod())
                 .authorize(new AuthorizationContext<>(access.caller("alice", ""), answer -> {}), batch.build());
         PublishBatchRequest.Builder allowed = PublishBatchRequest.newBuilder()
                 .addRecords(PublishOneRequest.newBuilder().setTopic("orders"));
@@ -146,7 +148,7 @@ class RpcAccessRulesTest {
         access.put(AccessRule.allow("alice", Operation.WRITE, "orders"));
         AuthorizationContext<PublishResponse> stream =
                 new AuthorizationContext<>(access.caller("alice", ""), answer -> {});
-        RpcAccessRules.of(LogServiceGrpc.getPublishMethod())
+        RULES.of(LogServiceGrpc.getPublishMethod())
                 .authorize(
                         stream,
                         PublishRequest.newBuilder()

@@ -7,6 +7,7 @@ public final class ConsoleSchemaRoutes {
     private ConsoleSchemaRoutes() {}
 
     public static void addTo(ConsoleApiRoutes routes) {
+        routes.pages("schemas.js");
         routes.view(
                 "subjects", ConsoleSchemaPages.SubjectList.class, request -> new ConsoleSchemaPages(request).list());
         routes.view(

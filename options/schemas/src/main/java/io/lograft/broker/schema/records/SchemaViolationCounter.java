@@ -1,8 +1,8 @@
 package io.lograft.broker.schema.records;
 
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.schema.SchemaMetric;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.validation.SchemaViolations;
@@ -51,7 +51,7 @@ final class SchemaViolationCounter {
     /** Returns the counts in Prometheus' text format, after dropping those of deleted topics. */
     synchronized String metrics(Predicate<String> exists) {
         counts.keySet().removeIf(series -> !series.topic.equals(ClientUsageKey.OTHER) && !exists.test(series.topic));
-        MetricFamily family = new MetricFamily(Metric.INVALID_RECORDS);
+        MetricFamily family = new MetricFamily(SchemaMetric.INVALID_RECORDS);
         counts.forEach(
                 (series, count) -> family.add(count, series.topic, series.user, series.clientId, series.outcome));
         return family.text();

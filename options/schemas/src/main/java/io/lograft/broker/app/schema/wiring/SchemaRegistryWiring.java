@@ -1,5 +1,6 @@
 package io.lograft.broker.app.schema.wiring;
 
+import io.lograft.broker.api.access.RpcAccessRules;
 import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
 import io.lograft.broker.app.extension.BrokerCore;
@@ -23,6 +24,7 @@ import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.schema.SchemaMetric;
 import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.broker.schema.grpc.SchemaServiceApi;
 import io.lograft.broker.schema.records.ConsumerSchemaIdScanner;
@@ -42,6 +44,8 @@ import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.client.Lograft;
 import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.InternalTopic;
+import io.lograft.proto.v1.SchemaLogServiceGrpc;
+import io.lograft.proto.v1.SchemaServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -142,6 +146,7 @@ public final class SchemaRegistryWiring {
     /** Adds the registry to the broker's lifecycle, and fills the broker's hooks. */
     public void connect() {
         addTo(core.lifecycle());
+        addTo(core.security().accessRules());
         BrokerHooks hooks = core.hooks();
         hooks.validateRecordsWith(validation);
         hooks.encodeRestRecordsWith(new RegistryRestSchemaEncoders(reads));
@@ -176,6 +181,12 @@ public final class SchemaRegistryWiring {
         return copiers;
     }
 
+    /** The service authorizes each subject itself, as it does for the REST API. */
+    private static void addTo(RpcAccessRules rules) {
+        SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> rules.users(method));
+        SchemaLogServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> rules.brokers(method));
+    }
+
     private void addTo(BrokerLifecycle lifecycle) {
         lifecycle.addService(
                 new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls)));
@@ -189,11 +200,11 @@ public final class SchemaRegistryWiring {
     /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
     private void start() throws PortTakenException {
         BrokerMetrics metrics = core.metrics();
-        metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
-        metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());
-        metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
-        metrics.register(Metric.SCHEMA_CHANGES, changes::changeCount);
-        metrics.register(Metric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
+        metrics.register(SchemaMetric.SCHEMAS, () -> store.image().schemaCount());
+        metrics.register(SchemaMetric.SCHEMA_VERSIONS, () -> store.image().versionCount());
+        metrics.register(SchemaMetric.SCHEMA_BYTES, () -> store.image().sizeBytes());
+        metrics.register(SchemaMetric.SCHEMA_CHANGES, changes::changeCount);
+        metrics.register(SchemaMetric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
         metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.PARSED_SCHEMAS.label(), parsed::usedBytes);
         core.timers().scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
         endpoint.open(
