@@ -192,8 +192,9 @@ class LocalClusterLayoutTest {
 
     @Test
     void theLineThatSaysWhyABrokerEndedIsFound() {
-        assertThat(LocalCluster.reason(List.of("started", "error: X: why", ""))).isEqualTo("error: X: why");
-        assertThat(LocalCluster.reason(List.of(
+        assertThat(BrokerExitReason.find(List.of("started", "error: X: why", "")))
+                .isEqualTo("error: X: why");
+        assertThat(BrokerExitReason.find(List.of(
                         "12:00 INFO fine",
                         "Exception in thread main: a",
                         "\tat b.c",
@@ -203,9 +204,9 @@ class LocalClusterLayoutTest {
                         "\tat f",
                         "\t... 7 more")))
                 .isEqualTo("java.net.BindException: Address already in use");
-        assertThat(LocalCluster.reason(List.of("12:00 INFO fine", "12:01 ERROR gone")))
+        assertThat(BrokerExitReason.find(List.of("12:00 INFO fine", "12:01 ERROR gone")))
                 .isEqualTo("12:01 ERROR gone");
-        assertThat(LocalCluster.reason(List.of())).isEqualTo("it printed nothing");
+        assertThat(BrokerExitReason.find(List.of())).isEqualTo("it printed nothing");
     }
 
     @Test

@@ -35,7 +35,7 @@ final class LocalStartRemoteStorageOptionsTest {
     void aDirectoryIsCreated() throws IOException {
         Path bucket = directory.resolve("bucket");
 
-        cluster().useRemoteStorage(settings("--remote-storage " + bucket));
+        cluster().configurer().useRemoteStorage(settings("--remote-storage " + bucket));
 
         assertThat(bucket).isDirectory();
         assertThat(brokerConfig()).containsEntry("remote.storage.url", "file://" + bucket);
@@ -44,9 +44,12 @@ final class LocalStartRemoteStorageOptionsTest {
     @Test
     void theWayToABucketMayChangeButNotTheBucket() throws IOException {
         String keys = " --remote-storage-credentials file:keys";
-        cluster().useRemoteStorage(settings("--remote-storage s3://history --remote-storage-region r" + keys));
+        cluster()
+                .configurer()
+                .useRemoteStorage(settings("--remote-storage s3://history --remote-storage-region r" + keys));
 
         cluster()
+                .configurer()
                 .useRemoteStorage(
                         settings("--remote-storage s3://history --remote-storage-endpoint http://store" + keys));
 
@@ -56,13 +59,14 @@ final class LocalStartRemoteStorageOptionsTest {
                 .containsEntry(
                         "remote.storage.credentials", "file:" + Path.of("keys").toAbsolutePath())
                 .doesNotContainKey("remote.storage.region");
-        assertThatThrownBy(() -> cluster().useRemoteStorage(settings("--remote-storage " + directory)))
+        assertThatThrownBy(() -> cluster().configurer().useRemoteStorage(settings("--remote-storage " + directory)))
                 .hasMessageEndingWith("has its remote storage at s3://history");
     }
 
     @Test
     void aContainerInAzureNeedsNoRegion() throws IOException {
         cluster()
+                .configurer()
                 .useRemoteStorage(
                         settings("--remote-storage azure://acme/history --remote-storage-credentials environment"));
 

@@ -129,13 +129,13 @@ public final class LocalClusterCommand implements Callable<Integer> {
                 place.port(),
                 kafkaPort == null ? OptionalInt.empty() : OptionalInt.of(kafkaPort));
         if (isSecure) {
-            cluster.secure();
+            cluster.configurer().secure();
         }
         if (!remoteSettings.isEmpty()) {
-            cluster.useRemoteStorage(remoteSettings);
+            cluster.configurer().useRemoteStorage(remoteSettings);
         }
         if (sets != null) {
-            cluster.addSettings(sets);
+            cluster.configurer().addSettings(sets);
         }
         List<Integer> started;
         try (var _ = WaitNotice.of(CliContext.of(spec).err(), "waiting for the brokers to start")) {

@@ -80,4 +80,9 @@ record LocalClusterPorts(int base, int kafkaBase) {
     boolean holds(int brokerCount) {
         return Math.max(http(brokerCount), kafka(brokerCount).orElse(0)) <= PORT_MAX;
     }
+
+    /** Returns true if the user has chosen the Kafka ports. */
+    boolean isKafkaPortNamed() {
+        return kafkaBase != DEFAULT_KAFKA_BASE;
+    }
 }
