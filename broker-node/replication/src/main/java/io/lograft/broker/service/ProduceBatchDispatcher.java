@@ -86,15 +86,6 @@ public final class ProduceBatchDispatcher {
     private final Supplier<ProduceSchemaValidation> schemas;
     private final ProduceValidationQueue line;
 
-    /** A batch whose frame is sound. */
-    private record Arrival(
-            ProduceOptions options,
-            Optional<Caller> sender,
-            ReplicaRuntime partition,
-            RecordBatch framed,
-            long arrivedNs,
-            Reply reply) {}
-
     /**
      * Creates the dispatcher for a new client.
      *
@@ -143,28 +134,31 @@ public final class ProduceBatchDispatcher {
             return;
         }
         long arrivedNs = System.nanoTime();
-        BatchHeader header = frame.batch().header();
+        RecordBatch framed = frame.batch();
+        BatchHeader header = framed.header();
         Optional<BatchFault> mismatch =
                 TransactionalBatchCheck.check(header, options.transaction(), options.acks() == RequiredAcks.ALL);
         if (mismatch.isPresent()) {
             refuse(reply, partition, mismatch.get(), List.of());
             return;
         }
-        Arrival arrival = new Arrival(
+        ProduceBatchRequest request = new ProduceBatchRequest(
+                framed.bytes(),
+                header,
                 forPartition(id, header, options),
-                sender,
-                partition,
-                frame.batch(),
+                ReplicaEvent.Produced.AT_LOG_END,
                 arrivedNs,
-                tracked(partition, options, reply));
+                tracked(partition, options, reply),
+                responses);
         if (!check.isCostly(header)
                 && line.isEmpty()
-                && tryFinish(arrival, ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED)) {
+                && tryFinish(
+                        partition, request, framed, sender, ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED)) {
             return;
         }
-        if (!line.tryAdd(known -> tryFinish(arrival, known))) {
+        if (!line.tryAdd(known -> tryFinish(partition, request, framed, sender, known))) {
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(arrival.reply(), ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
+            refuse(request.reply(), ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
     }
 
@@ -220,21 +214,25 @@ public final class ProduceBatchDispatcher {
     }
 
     /** Checks the records of a batch, and hands it to its partition. False if it must wait for the registry first. */
-    private boolean tryFinish(Arrival arrival, ProduceValidationQueue.SchemaFreshness known) {
-        ReplicaRuntime partition = arrival.partition();
+    private boolean tryFinish(
+            ReplicaRuntime partition,
+            ProduceBatchRequest request,
+            RecordBatch batch,
+            Optional<Caller> sender,
+            ProduceValidationQueue.SchemaFreshness known) {
         ProducedBatchValidator check = partition.produceCheck();
         long wallMs = codec.clock().wallMs();
-        RecordBatch framed = check.forAllChecks(arrival.framed());
+        RecordBatch framed = check.forAllChecks(batch);
         BatchVerdict verdict = check.finish(framed, wallMs);
         if (verdict.fault().isPresent()) {
             BatchFault fault = verdict.fault().get();
             if (fault.code() == ErrorCode.INVALID_TIMESTAMP && codec.clock().hasJustJumped()) {
-                refuse(arrival.reply(), partition, CLOCK_JUMPED, List.of());
+                refuse(request.reply(), partition, CLOCK_JUMPED, List.of());
                 return true;
             }
             boolean isAboutRecords =
                     fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
-            refuse(arrival.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
+            refuse(request.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
             return true;
         }
         TopicSchemaValidationRules rules = check.rules().schemas();
@@ -246,32 +244,25 @@ public final class ProduceBatchDispatcher {
         }
         boolean isInDoubt = faults.mayBeOutdated() && known == ProduceValidationQueue.SchemaFreshness.UNREADABLE;
         if (faults.count() > 0 && !isInDoubt) {
-            schemas.get().count(partition.topicPartition().topic(), arrival.sender(), rules, faults);
+            schemas.get().count(partition.topicPartition().topic(), sender, rules, faults);
         }
         if (faults.count() == 0 || !rules.isEnforced()) {
-            submit(arrival, verdict.batch());
+            submit(partition, request, verdict.batch(), sender);
         } else if (isInDoubt) {
-            refuse(arrival.reply(), partition, NO_REGISTRY, List.of());
+            refuse(request.reply(), partition, NO_REGISTRY, List.of());
         } else {
-            refuse(arrival.reply(), partition, faults.fault(), faults.named());
+            refuse(request.reply(), partition, faults.fault(), faults.named());
         }
         return true;
     }
 
-    private void submit(Arrival arrival, RecordBatch checked) {
-        ReplicaRuntime partition = arrival.partition();
-        ProduceOptions options = assignToUser(checked, arrival.options(), arrival.sender());
-        ProduceBatchRequest request = new ProduceBatchRequest(
-                checked.bytes(),
-                checked.header(),
-                options,
-                ReplicaEvent.Produced.AT_LOG_END,
-                arrival.arrivedNs(),
-                arrival.reply(),
-                responses);
-        if (!produce(partition, request, arrival.sender())) {
+    private void submit(
+            ReplicaRuntime partition, ProduceBatchRequest sent, RecordBatch checked, Optional<Caller> sender) {
+        ProduceOptions options = assignToUser(checked, sent.options(), sender);
+        ProduceBatchRequest request = sent.afterValidation(checked, options);
+        if (!produce(partition, request, sender)) {
             partition.countRefusal(ErrorCode.BUSY);
-            refuse(arrival.reply(), ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
+            refuse(request.reply(), ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
         }
     }
 
@@ -295,7 +286,8 @@ public final class ProduceBatchDispatcher {
         return partition.produce(request, () -> Tenant.of(caller.identity()), caller.clientId());
     }
 
-    private void refuse(Reply reply, ReplicaRuntime partition, BatchFault fault, List<RecordFault> records) {
+    private void refuse(
+            ProduceBatchRequest.Reply reply, ReplicaRuntime partition, BatchFault fault, List<RecordFault> records) {
         BatchFault reported = fault.code() == ErrorCode.INVALID_TIMESTAMP
                 ? ProducedBatchValidator.withClock(
                         fault, leaderLookup.notLeaderError(partition.id()).leader(), clock())
@@ -311,7 +303,7 @@ public final class ProduceBatchDispatcher {
         return Instant.ofEpochMilli(wallMs) + " (" + wallMs + ")";
     }
 
-    private static void refuse(Reply reply, ErrorCode code, String message) {
+    private static void refuse(ProduceBatchRequest.Reply reply, ErrorCode code, String message) {
         reply.complete(new ProduceOutcome.Refused(code, message), -1);
     }
 }

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 /**
  * A request to append one record batch to a partition. The partition keeps it until it replies.
  *
- * @param batch a validated batch; the partition takes ownership, and writes the offset and epoch into it
+ * @param batch must be validated before the partition gets it; the partition takes ownership, and writes the offset and epoch into it
  * @param header the batch's header, as sent
  * @param atOffset the required offset of a batch copied from another log, which also keeps its timestamps;
  *     {@link ReplicaEvent.Produced#AT_LOG_END} for a new batch
@@ -46,6 +46,17 @@ public record ProduceBatchRequest(
                 System.nanoTime(),
                 reply,
                 NO_STREAM);
+    }
+
+    /**
+     * Returns the request for the batch as validation has left it. That is this request, unless the batch was
+     * corrected, recompressed or given another producer id, each of which changes its header.
+     */
+    public ProduceBatchRequest afterValidation(RecordBatch checked, ProduceOptions checkedOptions) {
+        return checked.header().equals(header) && checkedOptions.equals(options)
+                ? this
+                : new ProduceBatchRequest(
+                        checked.bytes(), checked.header(), checkedOptions, atOffset, arrivedNs, reply, stream);
     }
 
     /**
