@@ -146,7 +146,7 @@ damage:
 	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest -Ddamage.batches=400 -Ddamage.samples=20000
 
 docker-image:
-	$(PRODUCT) package -pl tables -am
+	$(PRODUCT) package -pl options/tables/worker -am
 	$(if $(BASE),,docker run --rm --pull never --network none lograft/base bash -c : > /dev/null 2>&1 || docker/base-image.sh)
 	docker build --build-arg BASE=$(or $(BASE),lograft/base) -f docker/Dockerfile --target prebuilt \
 		-t lograft/broker -t lograft/broker:$(VERSION) .

@@ -22,7 +22,7 @@
     <module>commands</module>
     <module>options</module>
     <module>cli</module>
-    <module>tables</module>
+    <module>options/tables/worker</module>
     <module>bench</module>
     <module>it-tests/s3proxy</module>
     <module>it-tests</module>
@@ -169,6 +169,7 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-table-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

@@ -40,7 +40,7 @@ CMD ["broker", "start"]
 # clone: a pattern may match nothing as long as another file is copied.
 FROM common AS prebuilt
 COPY LICENSE cli/targe[t]/dist/lib /opt/lograft/lib/
-COPY LICENSE tables/targe[t]/dist /opt/lograft/lib/tables/
+COPY LICENSE options/tables/worker/targe[t]/dist /opt/lograft/lib/tables/
 ARG LOGRAFT_AOT
 USER root
 RUN lograft --prepare
@@ -54,7 +54,7 @@ COPY . .
 # The text of Maven's settings.xml, for a proxy or a mirror. The image gets nothing of this stage but the files below.
 ARG MAVEN_SETTINGS
 RUN if [ -n "$MAVEN_SETTINGS" ]; then printf '%s\n' "$MAVEN_SETTINGS" > settings.xml && export MAVEN_ARGS='-s settings.xml'; fi \
-    && rm -rf cli/target tables/target \
+    && rm -rf cli/target options/tables/worker/target \
     && archive=$(packaging/dist) \
     && tar -xzf "$archive" -C /out --strip-components=1
 

@@ -20,7 +20,7 @@ hunt() {
         has_found=1 deadline=0
       fi
       # The kill may have cut off the report that was being written.
-      grep -sL '</testsuite>' {.,./*}/*/target/*-reports/TEST-*.xml | xargs rm -f || true
+      grep -sL '</testsuite>' {.,./*,./options/*}/*/target/*-reports/TEST-*.xml | xargs rm -f || true
     fi
     verdict=0
     test_report show || verdict=$?

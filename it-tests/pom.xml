@@ -36,7 +36,7 @@
       <groupId>io.lograft</groupId><artifactId>lograft-s3proxy</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- The same for the jars in tables/target/dist. The brokers of the tests have this class path, and must not get them. -->
+    <!-- The same for the jars in options/tables/worker/target/dist. The brokers of the tests have this class path, and must not get them. -->
     <dependency>
       <groupId>io.lograft</groupId><artifactId>lograft-tables</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -16,5 +16,6 @@
   <!-- If one option needs another, its pom says so. -->
   <modules>
     <module>schemas</module>
+    <module>tables</module>
   </modules>
 </project>

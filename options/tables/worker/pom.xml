@@ -6,9 +6,10 @@
     <groupId>io.lograft</groupId>
     <artifactId>lograft</artifactId>
     <version>0.9.0-SNAPSHOT</version>
+    <relativePath>../../..</relativePath>
   </parent>
   <artifactId>lograft-tables</artifactId>
-  <name>Lograft tables</name>
+  <name>Lograft option: tables, the worker</name>
   <description>The worker of "lograft table run", which writes topics to Apache Iceberg tables.</description>
 
   <properties>

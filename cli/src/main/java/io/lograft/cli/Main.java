@@ -7,6 +7,7 @@ import io.lograft.client.Credentials;
 import io.lograft.options.Extensions;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -20,7 +21,7 @@ public final class Main {
 
     /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
     public static void runAndExit(String[] args, IcebergJobRunner tables) {
-        RootCommand.runAndExit(catalog(), args, tables);
+        RootCommand.runAndExit(catalog(Extensions.all(tables)), args);
     }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
@@ -49,9 +50,13 @@ public final class Main {
         return RootCommand.parse(catalog(), args);
     }
 
-    /** The commands {@code apply} and {@code export} are added here, because they span the core and several options. */
     static CommandCatalog catalog() {
-        CommandCatalog catalog = CommandCatalog.of(Extensions.all());
+        return catalog(Extensions.all());
+    }
+
+    /** The commands {@code apply} and {@code export} are added here, because they span the core and several options. */
+    private static CommandCatalog catalog(List<CliExtension> extensions) {
+        CommandCatalog catalog = CommandCatalog.of(extensions);
         catalog.addBefore("client", "apply", ApplyCommand::new);
         catalog.addBefore("client", "export", ExportCommand::new);
         return catalog;

@@ -1,7 +1,9 @@
 package io.lograft.options;
 
 import io.lograft.cli.CliExtension;
+import io.lograft.cli.table.IcebergJobRunner;
 import io.lograft.options.schemas.SchemaExtension;
+import io.lograft.options.tables.TableExtension;
 import java.util.List;
 
 /** The list of all options. */
@@ -10,6 +12,11 @@ public final class Extensions {
 
     /** Creates the options for one broker or one command. An option comes after those that it needs. */
     public static List<CliExtension> all() {
-        return List.of(new SchemaExtension());
+        return all(IcebergJobRunner.MISSING);
+    }
+
+    /** The same for a process that has the worker for tables, whose jars only {@code table run} gets. */
+    public static List<CliExtension> all(IcebergJobRunner tableWorker) {
+        return List.of(new SchemaExtension(), new TableExtension(tableWorker));
     }
 }

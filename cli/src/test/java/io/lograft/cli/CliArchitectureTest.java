@@ -98,7 +98,7 @@ final class CliArchitectureTest {
                     "com.fasterxml.jackson.core..",
                     "java..")));
 
-    /** Iceberg and its libraries belong to the module "tables". */
+    /** Iceberg and its libraries belong to the module "options/tables/worker". */
     @ArchTest
     static final ArchRule THE_COMMANDS_FOR_TABLES_USE_THE_PUBLIC_API = classes()
             .that()

@@ -20,7 +20,6 @@ import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.remote.RemoteStorageCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
-import io.lograft.cli.table.IcebergTableCommand;
 import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
 import java.util.Collections;
@@ -51,7 +50,6 @@ public final class CommandCatalog {
         nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
-        nouns.put("table", IcebergTableCommand::new);
         nouns.put("storage", RemoteStorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);

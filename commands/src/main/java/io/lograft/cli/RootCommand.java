@@ -3,7 +3,6 @@ package io.lograft.cli;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.profile.CliConnectionNoticePrinter;
 import io.lograft.cli.profile.ConnectionProfileStore;
-import io.lograft.cli.table.IcebergJobRunner;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
@@ -96,7 +95,6 @@ public final class RootCommand implements Callable<Integer> {
     private Optional<Credentials> credentials = Optional.empty();
     private KafkaToolOutputFormat tool = KafkaToolOutputFormat.NONE;
     private Optional<CliFailure> printedFailure = Optional.empty();
-    private IcebergJobRunner tables = IcebergJobRunner.MISSING;
 
     RootCommand(
             CommandCatalog catalog,
@@ -111,8 +109,8 @@ public final class RootCommand implements Callable<Integer> {
         this.end = end;
     }
 
-    /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
-    public static void runAndExit(CommandCatalog catalog, String[] args, IcebergJobRunner tables) {
+    /** Runs the command line and exits the JVM. */
+    public static void runAndExit(CommandCatalog catalog, String[] args) {
         ProcessLocale.useEnglish();
         GracefulExit.replaceWaitOfSdk();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
@@ -121,15 +119,9 @@ public final class RootCommand implements Callable<Integer> {
         try (GracefulExit end = new GracefulExit()) {
             RootCommand main = new RootCommand(
                     catalog, System.getenv(), CommandOutputStream.standard(), new EscapingPrintStream(err), end);
-            main.tables = tables;
             status = main.execute(args);
         }
         System.exit(status);
-    }
-
-    /** Returns the table engine of this process. */
-    public static IcebergJobRunner tablesOf(CommandSpec command) {
-        return ((RootCommand) command.root().userObject()).tables;
     }
 
     /** How a command line ended: its exit status, and the failure that it printed, if any. */

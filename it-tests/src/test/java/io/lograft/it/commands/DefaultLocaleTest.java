@@ -32,7 +32,17 @@ class DefaultLocaleTest {
             "java/util/(Formatter|Scanner|Calendar)\\.(<init>|getInstance)"));
 
     @ParameterizedTest
-    @ValueSource(strings = {"proto", "raft-metadata", "client", "broker-node", "commands", "options", "cli", "tables"})
+    @ValueSource(
+            strings = {
+                "proto",
+                "raft-metadata",
+                "client",
+                "broker-node",
+                "commands",
+                "options",
+                "cli",
+                "options/tables/worker"
+            })
     void eachCallNamesItsLocale(String module) throws IOException {
         List<String> calls = new ArrayList<>();
         for (Path file : classesOf(module)) {

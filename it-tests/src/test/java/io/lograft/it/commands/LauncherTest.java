@@ -253,7 +253,7 @@ class LauncherTest {
 
     @Test
     void onlyTheWorkerForTablesGetsItsJars() throws Exception {
-        String jars = "/tables/target/dist/*";
+        String jars = "/options/tables/worker/target/dist/*";
 
         assertThat(argumentsOfJava(shell, "-b host:7400 table run --topic orders"))
                 .contains("io.lograft.table.TableMain", jars, "-Xmx512m");

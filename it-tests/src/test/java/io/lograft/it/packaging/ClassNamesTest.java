@@ -48,7 +48,7 @@ final class ClassNamesTest {
     static List<Path> sourceRoots(String folder) throws IOException {
         try (Stream<Path> top = Files.list(Shell.ROOT);
                 Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"));
-                Stream<Path> options = Files.list(Shell.ROOT.resolve("options"))) {
+                Stream<Path> options = Files.walk(Shell.ROOT.resolve("options"), 2)) {
             return Stream.concat(top, Stream.concat(broker, options))
                     .map(module -> module.resolve(folder))
                     .filter(Files::isDirectory)

@@ -43,7 +43,7 @@ final class ShippedJarsTest {
 
     private static List<Path> jars() throws IOException {
         List<Path> jars = new ArrayList<>();
-        for (String folder : List.of("cli/target/dist/lib", "tables/target/dist")) {
+        for (String folder : List.of("cli/target/dist/lib", "options/tables/worker/target/dist")) {
             try (Stream<Path> files = Files.list(Shell.ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".jar")).forEach(jars::add);
             }

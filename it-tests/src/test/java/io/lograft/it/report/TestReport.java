@@ -56,9 +56,10 @@ public final class TestReport {
 
     private static List<ClassResult> readReports() throws IOException {
         Path root = Path.of("");
-        PathMatcher isReport = root.getFileSystem().getPathMatcher("glob:{*,*/*}/target/*-reports/TEST-*.xml");
+        PathMatcher isReport =
+                root.getFileSystem().getPathMatcher("glob:{*,*/*,options/*/*}/target/*-reports/TEST-*.xml");
         List<ClassResult> results = new ArrayList<>();
-        try (Stream<Path> files = Files.find(root, 5, (file, _) -> isReport.matches(file))) {
+        try (Stream<Path> files = Files.find(root, 6, (file, _) -> isReport.matches(file))) {
             for (Path file : files.toList()) {
                 results.add(ClassResult.read(file));
             }

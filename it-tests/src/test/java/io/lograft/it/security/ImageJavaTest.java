@@ -77,7 +77,7 @@ class ImageJavaTest {
     @Test
     void hasTheModulesThatOurJarsAndKafkasClientReferTo() throws Exception {
         String jdeps = "cd cli/target/dist/lib && \"$0/bin/jdeps\" --multi-release 25 --ignore-missing-deps"
-                + " --print-module-deps lograft-*.jar *kafka-clients*.jar ../../../../tables/target/dist/lograft-*.jar";
+                + " --print-module-deps lograft-*.jar *kafka-clients*.jar ../../../../options/tables/worker/target/dist/lograft-*.jar";
         String needed = Shell.inRoot()
                 .run(COMMAND_MAX, "sh", "-c", jdeps, System.getProperty("java.home"))
                 .orFail();

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /**
  * The interface through which the CLI command {@code table run} starts the job that writes topics to Iceberg tables.
- * The implementation is in the module {@code tables}.
+ * The implementation is in the module {@code worker}.
  */
 public interface IcebergJobRunner {
     /** The stub for a process that was started without the worker's jars. It always fails. */

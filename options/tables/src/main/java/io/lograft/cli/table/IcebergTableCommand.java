@@ -8,4 +8,14 @@ import picocli.CommandLine.Command;
         name = "table",
         description = "Write topics to Apache Iceberg tables, and show how far they are.",
         subcommands = {IcebergTableRunCommand.class, IcebergTableStatusCommand.class})
-public final class IcebergTableCommand extends ParentOnlyCommand {}
+public final class IcebergTableCommand extends ParentOnlyCommand {
+    private final IcebergJobRunner worker;
+
+    public IcebergTableCommand(IcebergJobRunner worker) {
+        this.worker = worker;
+    }
+
+    IcebergJobRunner worker() {
+        return worker;
+    }
+}

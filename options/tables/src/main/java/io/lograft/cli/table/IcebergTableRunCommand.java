@@ -3,7 +3,6 @@ package io.lograft.cli.table;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
-import io.lograft.cli.RootCommand;
 import io.lograft.cli.StartTimeoutOption;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code table run}: runs a worker that writes the committed records of topics to Iceberg tables, exactly once. */
@@ -41,6 +41,9 @@ import picocli.CommandLine.Spec;
 final class IcebergTableRunCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
+
+    @ParentCommand
+    private IcebergTableCommand parent;
 
     @Option(
             names = "--topic",
@@ -190,7 +193,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
-        context.print(RootCommand.tablesOf(spec).run(job(context.environment()), context));
+        context.print(parent.worker().run(job(context.environment()), context));
         return 0;
     }
 
