@@ -19,7 +19,6 @@
     <module>replication</module>
     <module>coordinators</module>
     <module>remote-storage</module>
-    <module>mirrors</module>
     <module>protocols</module>
     <module>inspection</module>
     <module>app</module>

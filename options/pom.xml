@@ -16,6 +16,7 @@
   <!-- If one option needs another, its pom says so. -->
   <modules>
     <module>schemas</module>
+    <module>mirrors</module>
     <module>tables</module>
   </modules>
 </project>

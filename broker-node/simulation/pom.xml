@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <profiles>
@@ -31,8 +32,8 @@
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
     <!-- fuzz/run: the tests themselves run the corpus without the fuzzer, whose agent changes classes. -->

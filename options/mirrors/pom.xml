@@ -4,15 +4,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.lograft</groupId>
-    <artifactId>lograft-broker</artifactId>
+    <artifactId>lograft-options</artifactId>
     <version>0.9.0-SNAPSHOT</version>
   </parent>
-  <artifactId>lograft-broker-mirrors</artifactId>
-  <name>Lograft broker: mirrors</name>
+  <artifactId>lograft-mirrors</artifactId>
+  <name>Lograft option: mirrors</name>
   <description>Copies of another cluster's topics, and the change-over to them.</description>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <!-- A mirror copies the schemas of its source into the registry. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
   </dependencies>
 
   <profiles>
@@ -20,13 +22,12 @@
       <id>tests</id>
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <dependencies>
-        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -6,6 +6,8 @@ export interface MenuEntry {
   text: string;
   before: string;
   pages: Record<string, Page>;
+  /** Whether its pages need the right to describe the cluster. */
+  ofCluster?: boolean;
 }
 
 export const OPTION_ENTRIES: MenuEntry[];

@@ -4,7 +4,6 @@ import { broker } from "./broker.js";
 import { clients } from "./clients.js";
 import { cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
-import { mirror, mirrors } from "./mirrors.js";
 import { OPTION_ENTRIES } from "./option-pages.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
@@ -30,7 +29,6 @@ const CORE_MENU = {
   Clients: { clients },
   Queues: { queues, queue },
   Access: { users, roles, role, acls, quotas },
-  Mirrors: { mirrors, mirror },
   Storage: { storage },
   "Your rights": { rights },
 };
@@ -46,4 +44,5 @@ for (const [text, pages] of Object.entries(CORE_MENU)) {
 }
 
 /** The entries whose pages need the right to describe the cluster. */
-export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access", "Mirrors", "Storage"];
+export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access", "Storage"];
+for (const entry of OPTION_ENTRIES) if (entry.ofCluster) OF_CLUSTER.push(entry.text);

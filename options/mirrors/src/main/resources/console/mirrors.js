@@ -17,7 +17,7 @@ const mirrorState = (text) => pill(text, LOOKS[text] ?? "");
 const lagTime = ({ lagMs }) => behind(lagMs === null ? null : Math.floor(lagMs / 1000));
 
 /** @type {Page} */
-export const mirrors = (params, left) => [
+const mirrors = (params, left) => [
   heading("Mirrors"),
   live("mirrors", params, left, (answer) => [
     table(
@@ -39,7 +39,7 @@ export const mirrors = (params, left) => [
 ];
 
 /** @type {Page} */
-export const mirror = (params, left) => {
+const mirror = (params, left) => {
   const { failure, part } = feed("mirror", params, left);
   return [
     heading(
@@ -83,3 +83,6 @@ function partitions(rows) {
     (one) => one.note,
   );
 }
+
+/** @type {import("./option-pages.js").MenuEntry} */
+export default { text: "Mirrors", before: "Storage", pages: { mirrors, mirror }, ofCluster: true };

@@ -24,7 +24,7 @@ import java.util.ServiceLoader;
 @ArchTag("lint")
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
-    private static final String REPORT = "io.lograft.broker.report";
+    private static final String REPORT = "io.lograft.broker.report..";
     private static final String SCHEMA = "io.lograft.broker..schema..";
     private static final String DECODE = "io.lograft.broker.decode";
     private static final String TEXT = "io.lograft.broker.text";

@@ -11,7 +11,6 @@ import io.lograft.cli.local.LocalClusterCommand;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.metadata.MetadataQuorumCommand;
 import io.lograft.cli.migration.KafkaMigrationCommand;
-import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.produce.ProduceCommand;
 import io.lograft.cli.profile.ConnectionProfileCommand;
@@ -49,7 +48,6 @@ public final class CommandCatalog {
         nouns.put("queue", QueueCommands::new);
         nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
-        nouns.put("mirror", MirrorCommand::new);
         nouns.put("storage", RemoteStorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);

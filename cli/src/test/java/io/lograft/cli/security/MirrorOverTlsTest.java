@@ -3,7 +3,7 @@ package io.lograft.cli.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.lograft.broker.app.MirrorClientConfigReader;
+import io.lograft.broker.app.mirror.wiring.MirrorClientConfigReader;
 import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;

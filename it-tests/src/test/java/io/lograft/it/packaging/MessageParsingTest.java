@@ -92,6 +92,7 @@ final class MessageParsingTest {
                 "client/python/lograft",
                 "client/node/src",
                 "broker-node/inspection/src/main/resources/console",
+                "options/mirrors/src/main/resources/console",
                 "options/schemas/src/main/resources/console")) {
             try (Stream<Path> files = Files.walk(Shell.ROOT.resolve(folder))) {
                 files.filter(file -> file.toString().matches(".*\\.(py|ts|js)")).forEach(sources::add);

@@ -175,6 +175,7 @@ public final class BrokerNode implements AutoCloseable {
         BrokerCore core = new BrokerCore(
                 parts,
                 partitions,
+                coordinators,
                 security,
                 endpoints,
                 ownClients.clients(),
@@ -227,9 +228,6 @@ public final class BrokerNode implements AutoCloseable {
                 .addTo(lifecycle, metrics);
         RemoteStorageServiceApi storage = new RemoteStorageAdminWiring(remote, settings, member, threads)
                 .addTo(lifecycle, parts.state(), partitions.replicas(), backups, fatal);
-        MirrorWiring mirrors =
-                MirrorWiring.of(parts, partitions.reader().source(), coordinators, hooks, security.authorizer(), fatal);
-        mirrors.addTo(lifecycle, metrics);
         new MonitoringWiring(
                         parts,
                         partitions,
@@ -238,7 +236,7 @@ public final class BrokerNode implements AutoCloseable {
                         hooks.lostSchemaIds(),
                         member.repairs(),
                         new HealthObserverWiring(config, member, security, compactions)
-                                .observer(loops, mirrors.runtime()),
+                                .observer(loops, hooks.healthSources()),
                         storage::ownStore,
                         metrics,
                         fatal)

@@ -6,12 +6,10 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.monitoring.BlockedLoopObserver;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.HealthObservations;
 import io.lograft.broker.monitoring.LimitRefusalObserver;
-import io.lograft.broker.monitoring.MirrorHealthObserver;
 import io.lograft.broker.monitoring.OperatorWaitObserver;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.usage.UnservedRequestTracker;
@@ -25,7 +23,7 @@ import java.util.Optional;
 /** Creates this broker's {@link BrokerHealthObserver}, and connects the fronts, limits and background tasks to it. */
 record HealthObserverWiring(
         BrokerConfig config, BrokerReplicationStack member, SecurityWiring security, Compactor.Stats compactions) {
-    BrokerHealthObserver observer(GrpcServiceFactory.Threads threads, MirrorRuntime mirrors) {
+    BrokerHealthObserver observer(GrpcServiceFactory.Threads threads, List<BrokerHealthObserver.Source> ofOptions) {
         BrokerHealthObserver observer = new BrokerHealthObserver(
                 config.brokerId(), member.session()::image, member.registry(), member.repairs()::damaged, Clock.SYSTEM);
         observer.add(this::observeFronts);
@@ -40,8 +38,7 @@ record HealthObserverWiring(
                         config.transactionalIds().refusals()),
                 Clock.SYSTEM::nowMs));
         observer.add(this::observeLogTasks);
-        observer.add(
-                new MirrorHealthObserver(mirrors::runningCopies, mirrors::overdueSyncsMs, mirrors::uncopiedTopics));
+        ofOptions.forEach(observer::add);
         observer.add(new OperatorWaitObserver(member.session()::image));
         observer.add(this::observeSecurity);
         observer.add(this::observeFile);

@@ -367,38 +367,6 @@ public enum Metric implements MetricDefinition {
             "queue",
             "topic",
             "partition"),
-    MIRROR_LAG_TIME(
-            Section.MIRRORS,
-            Type.GAUGE,
-            "lograft_mirror_lag_seconds",
-            "The time since the partitions that this broker leads last had all records of the source. It also grows while the source does not answer, and while the mirror is paused.",
-            "mirror"),
-    MIRROR_LAG_RECORDS(
-            Section.MIRRORS,
-            Type.GAUGE,
-            "lograft_mirror_lag_records",
-            "Offsets that the source had when it last answered, and that the partitions which this broker leads lack.",
-            "mirror"),
-    MIRROR_SYNC_AGE(
-            Section.MIRRORS,
-            Type.GAUGE,
-            "lograft_mirror_sync_age_seconds",
-            "The age of what a running mirror copies besides records. The part is offsets (of groups and queues), topics, or access. One broker reports it.",
-            "mirror",
-            "part"),
-    MIRROR_FAILURES(
-            Section.MIRRORS,
-            Type.GAUGE,
-            "lograft_mirror_failed_partitions",
-            "Partitions that this broker leads and that are not copied any further.",
-            "mirror"),
-    MIRROR_UNCOPIED_TOPICS(
-            Section.MIRRORS,
-            Type.GAUGE,
-            "lograft_mirror_uncopied_topics",
-            "Topics of the source that a running mirror selects, but cannot copy. One broker reports it.",
-            "mirror"),
-
     DIRECTORY_FREE_BYTES(
             Section.DISKS,
             Type.GAUGE,

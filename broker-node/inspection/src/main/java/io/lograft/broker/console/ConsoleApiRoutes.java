@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.MirrorJson;
 import io.lograft.broker.report.RemoteStorageJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,26 +106,6 @@ public final class ConsoleApiRoutes {
                 ConsoleTransactionPages.TransactionList.class,
                 request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
 
-        view("mirrors", ConsoleMirrorPages.MirrorList.class, request -> new ConsoleMirrorPages(request).list());
-        view("mirror", ConsoleMirrorPages.MirrorPage.class, request -> new ConsoleMirrorPages(request).mirror());
-        change("pause-mirror", request -> new ConsoleMirrorActions(request).pause());
-        change(
-                "throttle-mirror",
-                request -> new ConsoleMirrorActions(request)
-                        .throttle(request.query().number("throttle")));
-        change("resume-mirror", request -> new ConsoleMirrorActions(request).resume());
-        change("check-mirror", MirrorJson.MirrorChecked.class, request -> new ConsoleMirrorActions(request).check());
-        change(
-                "promote-mirror",
-                MirrorJson.MirrorEnding.class,
-                request -> new ConsoleMirrorActions(request)
-                        .promote(request.query().text("accept")));
-        change(
-                "fail-over-mirror",
-                MirrorJson.MirrorEnding.class,
-                request -> new ConsoleMirrorActions(request).failOver());
-        change("delete-mirror", request -> new ConsoleMirrorActions(request).delete());
-
         view(
                 "storage",
                 ConsoleRemoteStoragePages.StoragePage.class,
@@ -198,7 +177,8 @@ public final class ConsoleApiRoutes {
         changes.put(path, new Route<>(responseType, work));
     }
 
-    private void change(String path, Consumer<ConsoleRequest> work) {
+    /** Adds a POST route with an empty response. */
+    public void change(String path, Consumer<ConsoleRequest> work) {
         change(path, Done.class, request -> {
             work.accept(request);
             return new Done();

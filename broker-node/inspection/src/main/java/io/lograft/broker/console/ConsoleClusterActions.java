@@ -12,9 +12,9 @@ import java.util.Map;
 /**
  * Handles the web console's requests that configure, drain, replace or remove brokers, change voters, and cancel reassignments.
  */
-record ConsoleClusterActions(Admin admin, ConsoleQueryParameters query) {
+public record ConsoleClusterActions(Admin admin, ConsoleQueryParameters query) {
     /** Limits the wait, during which a request holds one of the console's few slots. */
-    static final Duration WAIT_MAX = Duration.ofSeconds(20);
+    public static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     ConsoleClusterActions(ConsoleRequest request) {
         this(request.admin(), request.query());

@@ -69,7 +69,7 @@ public record ConsoleQueryParameters(Map<String, String> values) {
                 .toList();
     }
 
-    long number(String name) {
+    public long number(String name) {
         try {
             return Long.parseLong(text(name).strip());
         } catch (NumberFormatException wrong) {

@@ -1,7 +1,7 @@
 package io.lograft.cli.mirror;
 
-import io.lograft.broker.report.CheckedChangeOver;
-import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.mirror.CheckedChangeOver;
+import io.lograft.broker.report.mirror.MirrorJson;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;

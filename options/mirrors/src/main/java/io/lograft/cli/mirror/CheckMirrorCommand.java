@@ -1,6 +1,6 @@
 package io.lograft.cli.mirror;
 
-import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.mirror.MirrorJson;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.RootCommand;

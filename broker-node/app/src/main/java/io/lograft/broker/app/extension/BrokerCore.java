@@ -3,6 +3,7 @@ package io.lograft.broker.app.extension;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
 import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 public record BrokerCore(
         GrpcServiceFactory.Parts parts,
         ProduceAndFetchServices partitions,
+        CoordinatorServices coordinators,
         SecurityWiring security,
         GrpcAndHttpListeners listeners,
         EmbeddedClientFactory ownClients,

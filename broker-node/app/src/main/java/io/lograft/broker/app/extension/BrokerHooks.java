@@ -2,15 +2,13 @@ package io.lograft.broker.app.extension;
 
 import io.lograft.broker.api.operations.GiveUpRangeHandler;
 import io.lograft.broker.decode.RecordDecoder;
-import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
+import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.client.Lograft;
-import io.lograft.metadata.command.Mirror;
 import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,12 +20,12 @@ import java.util.function.Supplier;
  */
 public final class BrokerHooks {
     private final List<Supplier<DescribeRestListenerResponse>> listeners = new ArrayList<>();
+    private final List<BrokerHealthObserver.Source> healthSources = new ArrayList<>();
     private ProduceSchemaValidation produceValidation = MissingSchemaRegistry.INSTANCE;
     private RestSchemaEncoders restEncoders = MissingSchemaRegistry.INSTANCE;
     private Function<Lograft, RecordDecoder> consoleDecoders = cluster -> RecordDecoder.NONE;
     private GiveUpRangeHandler.SchemaIds lostSchemaIds = MissingSchemaRegistry.INSTANCE;
     private SchemaBackups schemaBackups = MissingSchemaRegistry.INSTANCE;
-    private Function<Mirror.Source, MirrorSchemaCopier> schemaCopiers = source -> MissingSchemaRegistry.INSTANCE;
 
     /** Checks the records of topics whose settings ask for it. */
     public ProduceSchemaValidation produceValidation() {
@@ -73,13 +71,13 @@ public final class BrokerHooks {
         schemaBackups = backups;
     }
 
-    /** Returns the schema copier of a mirror's source, or empty if the source has no registry. */
-    public Optional<MirrorSchemaCopier> schemaCopier(Mirror.Source source) {
-        return source.registryUrl().isEmpty() ? Optional.empty() : Optional.of(schemaCopiers.apply(source));
+    /** Returns what the options add to the broker's observations of its health. */
+    public List<BrokerHealthObserver.Source> healthSources() {
+        return List.copyOf(healthSources);
     }
 
-    public void copyMirroredSchemasWith(Function<Mirror.Source, MirrorSchemaCopier> copiers) {
-        schemaCopiers = copiers;
+    public void addHealthSource(BrokerHealthObserver.Source source) {
+        healthSources.add(source);
     }
 
     /** Returns where the options' HTTP listeners are open. */

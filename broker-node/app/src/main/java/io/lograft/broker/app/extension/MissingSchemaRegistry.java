@@ -3,7 +3,6 @@ package io.lograft.broker.app.extension;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.api.operations.GiveUpRangeHandler;
-import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
@@ -23,9 +22,7 @@ import java.util.stream.IntStream;
 
 /** Fills the hooks of a broker that has no schema registry. It refuses everything that needs one. */
 enum MissingSchemaRegistry
-        implements
-                ProduceSchemaValidation, RestSchemaEncoders, GiveUpRangeHandler.SchemaIds, SchemaBackups,
-                MirrorSchemaCopier {
+        implements ProduceSchemaValidation, RestSchemaEncoders, GiveUpRangeHandler.SchemaIds, SchemaBackups {
     INSTANCE;
 
     private static final String REASON = "this broker has no schema registry";
@@ -79,26 +76,6 @@ enum MissingSchemaRegistry
         if (saved.content().hasRemaining()) {
             throw new RequestFailedException(ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + REASON);
         }
-    }
-
-    @Override
-    public CompletableFuture<Void> check() {
-        return refused();
-    }
-
-    @Override
-    public CompletableFuture<List<String>> copyAll() {
-        return refused();
-    }
-
-    @Override
-    public CompletableFuture<Void> copyFor(String topic, List<RecordBatch> batches) {
-        return refused();
-    }
-
-    @Override
-    public CompletableFuture<Void> skipIds(int jumpCount) {
-        return refused();
     }
 
     private static <T> CompletableFuture<T> refused() {

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * <p>Owned by: the call's network, authentication and timer callbacks, which run one at a time. In addition, the thread
  * that sends a response may call {@link #transformResponse}.
  */
-final class AuthorizationContext<R> {
+public final class AuthorizationContext<R> {
     private final RenewableCaller sender;
     private final Consumer<R> client;
     private final Set<Resource> read = new HashSet<>();
@@ -52,7 +52,7 @@ final class AuthorizationContext<R> {
     }
 
     /** Ends the call unless the caller has this permission. */
-    void require(Operation operation, Resource resource) {
+    public void require(Operation operation, Resource resource) {
         caller().authorize(operation, resource).ifPresent(RequestFailedException::raise);
     }
 

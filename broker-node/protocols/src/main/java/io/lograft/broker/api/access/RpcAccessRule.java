@@ -55,14 +55,14 @@ public final class RpcAccessRule<Q, R> {
         return this;
     }
 
-    RpcAccessRule<Q, R> checks(BiConsumer<AuthorizationContext<R>, Q> check) {
+    public RpcAccessRule<Q, R> checks(BiConsumer<AuthorizationContext<R>, Q> check) {
         return filtersRequest((call, request) -> {
             check.accept(call, request);
             return request;
         });
     }
 
-    RpcAccessRule<Q, R> onCluster(Operation operation) {
+    public RpcAccessRule<Q, R> onCluster(Operation operation) {
         return checks((call, request) -> call.require(operation, Resource.CLUSTER, request));
     }
 
@@ -115,7 +115,7 @@ public final class RpcAccessRule<Q, R> {
         return this;
     }
 
-    RpcAccessRule<Q, R> changesMetadata() {
+    public RpcAccessRule<Q, R> changesMetadata() {
         return changesMetadata((image, request) -> 1);
     }
 

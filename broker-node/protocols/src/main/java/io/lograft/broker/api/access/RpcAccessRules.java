@@ -43,7 +43,6 @@ import io.lograft.proto.v1.LeaveGroupRequest;
 import io.lograft.proto.v1.LogDirectoryServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
-import io.lograft.proto.v1.MirrorServiceGrpc;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
@@ -82,7 +81,6 @@ public final class RpcAccessRules {
         queues();
         transactions();
         administration();
-        mirrors();
         remoteStorage();
         restores();
         operations();
@@ -276,31 +274,6 @@ public final class RpcAccessRules {
         users(AdminServiceGrpc.getTransferMetadataLeadershipMethod()).onCluster(ALTER);
         users(LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod()).onCluster(DESCRIBE);
         users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
-    }
-
-    private void mirrors() {
-        users(MirrorServiceGrpc.getCreateMirrorMethod())
-                .onCluster(ALTER)
-                .checks((call, request) -> {
-                    if (request.getAcls() || request.getUsers()) {
-                        call.require(ALTER_ACCESS, Resource.CLUSTER);
-                    }
-                })
-                .changesMetadata();
-        users(MirrorServiceGrpc.getDescribeMirrorsMethod()).onCluster(DESCRIBE);
-        users(MirrorServiceGrpc.getAlterMirrorMethod())
-                .onCluster(ALTER)
-                .checks((call, request) -> {
-                    if (request.hasAccess()) {
-                        call.require(ALTER_ACCESS, Resource.CLUSTER);
-                    }
-                })
-                .changesMetadata();
-        users(MirrorServiceGrpc.getEndMirrorMethod()).onCluster(ALTER).changesMetadata();
-        // These two read the source with the mirror's credentials.
-        users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);
-        users(MirrorServiceGrpc.getCheckMirrorMethod()).onCluster(ALTER);
-        brokers(MirrorServiceGrpc.getReportCopiesMethod());
     }
 
     private void remoteStorage() {

@@ -6,7 +6,6 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.kafka.source.UnfinishedQueueRecordsTag;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;

@@ -1,4 +1,4 @@
-package io.lograft.broker.kafka.source;
+package io.lograft.broker.kafka.share;
 
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
@@ -21,7 +21,7 @@ public final class UnfinishedQueueRecordsTag {
     }
 
     /** Without a field that can be read, every record from the start offset on counts as unfinished. */
-    static UnfinishedQueueRecords read(DescribeShareGroupOffsetsResponsePartition partition) {
+    public static UnfinishedQueueRecords read(DescribeShareGroupOffsetsResponsePartition partition) {
         byte[] field = partition.unknownTaggedFields().stream()
                 .filter(tagged -> tagged.tag() == TAG)
                 .map(RawTaggedField::data)

@@ -1,7 +1,9 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.mirror;
 
-import io.lograft.broker.report.CheckedChangeOver;
-import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.console.ConsoleClusterActions;
+import io.lograft.broker.console.ConsoleRequest;
+import io.lograft.broker.report.mirror.CheckedChangeOver;
+import io.lograft.broker.report.mirror.MirrorJson;
 import io.lograft.client.MirrorAdmin;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,10 +1,11 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.mirror;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.mirror.MirrorJson;
 import io.lograft.client.MirrorDescription;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.source;
 
+import io.lograft.broker.kafka.share.UnfinishedQueueRecordsTag;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.GroupState;

@@ -1,7 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorPartitionReport;
@@ -287,9 +286,9 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** The metrics of the partitions that this broker leads, in the text format of Prometheus. Does not block. */
     public String metrics() {
-        MetricFamily seconds = new MetricFamily(Metric.MIRROR_LAG_TIME);
-        MetricFamily records = new MetricFamily(Metric.MIRROR_LAG_RECORDS);
-        MetricFamily failures = new MetricFamily(Metric.MIRROR_FAILURES);
+        MetricFamily seconds = new MetricFamily(MirrorMetric.LAG_TIME);
+        MetricFamily records = new MetricFamily(MirrorMetric.LAG_RECORDS);
+        MetricFamily failures = new MetricFamily(MirrorMetric.FAILURES);
         ClusterImage image = context.image();
         fetchers.forEach((mirror, fetcher) -> {
             List<CopyStatus> led = fetcher.report().getPartitionsList();
@@ -302,10 +301,10 @@ public final class MirrorRuntime implements AutoCloseable {
                     mirror.name());
             failures.add(led.stream().filter(copy -> hasFailed(image, copy)).count(), mirror.name());
         });
-        MetricFamily ages = new MetricFamily(Metric.MIRROR_SYNC_AGE);
+        MetricFamily ages = new MetricFamily(MirrorMetric.SYNC_AGE);
         syncers.forEach((mirror, sync) ->
                 sync.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
-        MetricFamily uncopied = new MetricFamily(Metric.MIRROR_UNCOPIED_TOPICS);
+        MetricFamily uncopied = new MetricFamily(MirrorMetric.UNCOPIED_TOPICS);
         syncers.forEach((mirror, sync) -> uncopied.add(sync.uncopiedTopics().size(), mirror.name()));
         return seconds.text() + records.text() + failures.text() + ages.text() + uncopied.text();
     }

@@ -1,6 +1,8 @@
-package io.lograft.broker.monitoring;
+package io.lograft.broker.monitoring.mirror;
 
 import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.monitoring.BrokerHealthObserver;
+import io.lograft.broker.monitoring.HealthObservations;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.mirror;
 
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorAdmin;

@@ -1,5 +1,6 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.mirror;
 
+import io.lograft.broker.report.Json;
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorDescription;
 import io.lograft.client.MirrorFinding;

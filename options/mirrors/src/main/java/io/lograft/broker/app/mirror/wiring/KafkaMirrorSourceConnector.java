@@ -1,6 +1,5 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.mirror.wiring;
 
-import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
@@ -11,11 +10,11 @@ import java.util.Optional;
 /** Connects mirrors to their sources over Kafka's protocol, with the client settings in this broker's files. */
 final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
     private final MirrorClientConfigReader files;
-    private final BrokerHooks hooks;
+    private final MirrorSchemaCopiers copiers;
 
-    KafkaMirrorSourceConnector(MirrorClientConfigReader files, BrokerHooks hooks) {
+    KafkaMirrorSourceConnector(MirrorClientConfigReader files, MirrorSchemaCopiers copiers) {
         this.files = files;
-        this.hooks = hooks;
+        this.copiers = copiers;
     }
 
     @Override
@@ -25,6 +24,6 @@ final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
 
     @Override
     public Optional<MirrorSchemaCopier> schemas(Mirror.Source source) {
-        return hooks.schemaCopier(source);
+        return source.registryUrl().isEmpty() ? Optional.empty() : Optional.of(copiers.of(source));
     }
 }

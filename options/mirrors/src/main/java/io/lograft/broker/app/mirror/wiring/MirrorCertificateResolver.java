@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.mirror.wiring;
 
 import io.lograft.broker.kafka.source.KafkaClientConfigParser;
 import io.lograft.metadata.command.Mirror;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.mirror.wiring;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.kafka.source.KafkaClientConfigParser;

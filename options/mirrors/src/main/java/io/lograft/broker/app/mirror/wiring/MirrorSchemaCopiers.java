@@ -1,7 +1,6 @@
-package io.lograft.broker.app.schema.wiring;
+package io.lograft.broker.app.mirror.wiring;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.concurrent.Clock;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
  * Creates and caches, for each mirror source that has a schema registry, the copier that imports its schemas into this
@@ -52,23 +50,6 @@ final class MirrorSchemaCopiers {
         this.threads = threads;
     }
 
-    /**
-     * Returns why this cluster must not assign schema ids now, if a mirror is copying schemas. Its source could assign
-     * the same id to another schema.
-     */
-    static Optional<SchemaRegistryException> refusalOfNewIds(ClusterImage image) {
-        return copying(image)
-                .findFirst()
-                .map(mirror -> SchemaRegistryException.whileMirrored(
-                        mirror.name(), mirror.source().registryUrl()));
-    }
-
-    private static Stream<Mirror> copying(ClusterImage image) {
-        return image.mirrors().all().stream()
-                .filter(mirror -> mirror.state() != Mirror.State.ENDED
-                        && !mirror.source().registryUrl().isEmpty());
-    }
-
     /** Returns the schema copier of a source that has a registry. */
     MirrorSchemaCopier of(Mirror.Source source) {
         return copiers.computeIfAbsent(source, Copier::new);
@@ -76,7 +57,11 @@ final class MirrorSchemaCopiers {
 
     /** Drops the copiers of ended mirrors, because a later mirror of the same source must compare the ids again. */
     void forgetEnded(ClusterImage image) {
-        copiers.keySet().retainAll(copying(image).map(Mirror::source).toList());
+        copiers.keySet()
+                .retainAll(image.mirrors().all().stream()
+                        .filter(mirror -> mirror.state() != Mirror.State.ENDED)
+                        .map(Mirror::source)
+                        .toList());
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.mirror.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app.schema.wiring;
+package io.lograft.broker.app.mirror.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

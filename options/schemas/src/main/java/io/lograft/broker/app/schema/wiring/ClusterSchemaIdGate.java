@@ -25,8 +25,18 @@ record ClusterSchemaIdGate(BrokerSession session, SchemaRegistryStore store) imp
     @Override
     public Optional<SchemaRegistryException> refusal() {
         ClusterImage image = session.image();
-        return MirrorSchemaCopiers.refusalOfNewIds(image)
+        return refusalWhileMirrored(image)
                 .or(() -> image.areSchemaIdsPaused() ? Optional.of(paused()) : Optional.empty());
+    }
+
+    /** While a mirror copies schemas, its source could assign the same id to another schema. */
+    private static Optional<SchemaRegistryException> refusalWhileMirrored(ClusterImage image) {
+        return image.mirrors().all().stream()
+                .filter(mirror -> mirror.state() != Mirror.State.ENDED
+                        && !mirror.source().registryUrl().isEmpty())
+                .findFirst()
+                .map(mirror -> SchemaRegistryException.whileMirrored(
+                        mirror.name(), mirror.source().registryUrl()));
     }
 
     private static SchemaRegistryException paused() {

@@ -1,7 +1,6 @@
 package io.lograft.broker.app.schema.wiring;
 
 import io.lograft.broker.api.access.RpcAccessRules;
-import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
 import io.lograft.broker.app.extension.BrokerCore;
 import io.lograft.broker.app.extension.BrokerHooks;
@@ -18,7 +17,6 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
@@ -42,7 +40,6 @@ import io.lograft.broker.schema.store.SchemaLogLeaderServiceApi;
 import io.lograft.broker.schema.store.SchemaRegistryGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.client.Lograft;
-import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.SchemaLogServiceGrpc;
 import io.lograft.proto.v1.SchemaServiceGrpc;
@@ -132,6 +129,10 @@ public final class SchemaRegistryWiring {
         changes = new SchemaRegistryWriteService(store, work, guards, new ClusterSchemaIdGate(session, store));
     }
 
+    public SchemaRegistryStore store() {
+        return store;
+    }
+
     /** Reads the topics as this broker, within its memory for readers. */
     private TopicSchemaIdScanner records() {
         return new ConsumerSchemaIdScanner(
@@ -153,7 +154,6 @@ public final class SchemaRegistryWiring {
         hooks.decodeConsoleRecordsWith(consoleDecoders());
         hooks.skipLostSchemaIdsWith(ledLog::skipIdsOfDamagedRecords);
         hooks.backUpSchemasWith(new SchemaRegistryBackupAdapter(store));
-        hooks.copyMirroredSchemasWith(mirrorCopiers()::of);
         hooks.addListener(endpoint::describe);
     }
 
@@ -169,16 +169,6 @@ public final class SchemaRegistryWiring {
                 .map(address -> SchemaRegistryHttpClient.of(address).decoder(DECODED_BYTES_MAX));
         return cluster -> shared.orElseGet(
                 () -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), DECODED_BYTES_MAX));
-    }
-
-    private MirrorSchemaCopiers mirrorCopiers() {
-        MirrorSchemaCopiers copiers = new MirrorSchemaCopiers(
-                new MirrorClientConfigReader(
-                        core.parts().settings().atStart().find(MirrorSettingTable.MIRROR_CONFIG_DIR)),
-                store,
-                new ThreadPerTask("mirror-schemas", core.fatal()));
-        session.addListener((before, now, records) -> copiers.forgetEnded(now));
-        return copiers;
     }
 
     /** The service authorizes each subject itself, as it does for the REST API. */

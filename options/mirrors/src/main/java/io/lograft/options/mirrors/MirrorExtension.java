@@ -1,0 +1,43 @@
+package io.lograft.options.mirrors;
+
+import io.lograft.broker.app.extension.BrokerCore;
+import io.lograft.broker.app.mirror.wiring.MirrorWiring;
+import io.lograft.broker.console.ConsoleApiRoutes;
+import io.lograft.broker.console.mirror.ConsoleMirrorRoutes;
+import io.lograft.broker.metrics.MetricDefinition;
+import io.lograft.broker.mirror.runtime.MirrorMetric;
+import io.lograft.cli.CliExtension;
+import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.mirror.MirrorCommand;
+import io.lograft.options.schemas.SchemaExtension;
+import java.util.List;
+
+/** The option for mirrors: the copying of another cluster, the change-over, and their console routes and commands. */
+public final class MirrorExtension implements CliExtension {
+    private final SchemaExtension schemas;
+
+    /** Mirrors copy their sources' schemas into the registry of {@code schemas}, which must come first in the list. */
+    public MirrorExtension(SchemaExtension schemas) {
+        this.schemas = schemas;
+    }
+
+    @Override
+    public void addTo(BrokerCore core) {
+        new MirrorWiring(core, schemas.store()).connect();
+    }
+
+    @Override
+    public void addConsoleRoutes(ConsoleApiRoutes routes) {
+        ConsoleMirrorRoutes.addTo(routes);
+    }
+
+    @Override
+    public List<MetricDefinition> metrics() {
+        return List.of(MirrorMetric.values());
+    }
+
+    @Override
+    public void addCommands(CommandCatalog commands) {
+        commands.addBefore("storage", "mirror", MirrorCommand::new);
+    }
+}
