@@ -13,6 +13,7 @@ import io.lograft.client.MirrorPlan;
 import io.lograft.client.NewMirror;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
@@ -139,7 +140,8 @@ final class ReverseMirrorPreparer {
             topics.stream()
                     .map(MirrorPlan.Topic::name)
                     .filter(frozen::add)
-                    .forEach(name -> admin.alterTopic(name, Map.of("read.only", "true"), List.of()));
+                    .forEach(name ->
+                            admin.alterTopic(name, Map.of(TopicSettingTable.READ_ONLY.topicKey(), "true"), List.of()));
             replan();
         }
         SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
