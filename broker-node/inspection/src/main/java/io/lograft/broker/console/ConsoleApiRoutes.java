@@ -169,12 +169,18 @@ public final class ConsoleApiRoutes {
 
     /** Adds a GET route. */
     public <A extends Record> void view(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
-        views.put(path, new Route<>(responseType, work));
+        add(views, path, new Route<>(responseType, work));
     }
 
     /** Adds a POST route. */
     public <A extends Record> void change(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
-        changes.put(path, new Route<>(responseType, work));
+        add(changes, path, new Route<>(responseType, work));
+    }
+
+    private static <R> void add(Map<String, R> routes, String path, R route) {
+        if (routes.putIfAbsent(path, route) != null) {
+            throw new IllegalArgumentException("the console has two routes for " + path);
+        }
     }
 
     /** Adds a POST route with an empty response. */

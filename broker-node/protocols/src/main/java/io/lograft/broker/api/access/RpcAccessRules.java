@@ -429,7 +429,9 @@ public final class RpcAccessRules {
     }
 
     private <Q, R> RpcAccessRule<Q, R> add(MethodDescriptor<Q, R> method, RpcAccessRule<Q, R> rule) {
-        rules.put(method.getFullMethodName(), rule);
+        if (rules.putIfAbsent(method.getFullMethodName(), rule) != null) {
+            throw new IllegalArgumentException(method.getFullMethodName() + " has two access rules");
+        }
         return rule;
     }
 }

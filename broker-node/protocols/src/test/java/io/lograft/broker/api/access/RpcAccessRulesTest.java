@@ -37,6 +37,12 @@ class RpcAccessRulesTest {
     }
 
     @Test
+    void anOptionCannotReplaceARule() {
+        assertThatThrownBy(() -> new RpcAccessRules().users(AdminServiceGrpc.getDrainBrokerMethod()))
+                .hasMessageContaining("has two access rules");
+    }
+
+    @Test
     void theAuditLogSaysWhatAChangeDoesWithoutSecrets() {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put();
