@@ -25,7 +25,8 @@ import java.util.ServiceLoader;
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report..";
-    private static final String SCHEMA = "io.lograft.broker..schema..";
+    private static final String SCHEMA = "io.lograft.broker.schema..";
+    private static final String SCHEMA_CLIENTS = "io.lograft.broker.app.[schema|schema.external]";
     private static final String DECODE = "io.lograft.broker.decode";
     private static final String TEXT = "io.lograft.broker.text";
     private static final DescribedPredicate<JavaClass> FEATURE = JavaClass.Predicates.equivalentTo(Feature.class);
@@ -53,7 +54,7 @@ final class CliArchitectureTest {
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
                     .and(JavaClass.Predicates.resideOutsideOfPackages(
-                            REPORT, TEXT, SCHEMA, DECODE, "io.lograft.broker.app.logging")));
+                            REPORT, TEXT, SCHEMA, SCHEMA_CLIENTS, DECODE, "io.lograft.broker.app.logging")));
 
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
@@ -82,6 +83,7 @@ final class CliArchitectureTest {
                     REPORT,
                     TEXT,
                     SCHEMA,
+                    SCHEMA_CLIENTS,
                     DECODE,
                     "io.lograft.client",
                     "io.lograft.client.group",
@@ -130,6 +132,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.topic",
                     REPORT,
                     SCHEMA,
+                    SCHEMA_CLIENTS,
                     DECODE,
                     "io.lograft.access",
                     "io.lograft.client",
@@ -152,6 +155,7 @@ final class CliArchitectureTest {
             .or(JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.cli.apply.model",
                     SCHEMA,
+                    SCHEMA_CLIENTS,
                     "io.lograft.access",
                     "io.lograft.metadata.access",
                     "io.lograft.metadata.command",

@@ -56,18 +56,15 @@ final class UnreadFieldsTest {
                 .forEach(part -> addFields(part, fields));
     }
 
-    /** Leaves out the package {@code source}, in which a mirror is the client. */
     private static Set<String> calledMethods() throws IOException {
         Set<String> called = new HashSet<>();
         try (Stream<Path> files = Files.walk(LISTENER)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.startsWith(LISTENER.resolve("source"))) {
-                    for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
-                        if (entry instanceof MethodRefEntry method) {
-                            called.add(name(
-                                    method.owner().asInternalName().replace('/', '.'),
-                                    method.name().stringValue()));
-                        }
+                for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
+                    if (entry instanceof MethodRefEntry method) {
+                        called.add(name(
+                                method.owner().asInternalName().replace('/', '.'),
+                                method.name().stringValue()));
                     }
                 }
             }
