@@ -512,7 +512,7 @@ public final class Admin implements QueueTopics {
     }
 
     /**
-     * Returns the Kafka listener addresses of all live brokers, as {@code HOST:PORT}. Brokers before 0.3 report none.
+     * Returns the Kafka listener addresses of all live brokers, as {@code HOST:PORT}.
      */
     public List<String> kafkaAddresses() {
         return calls
