@@ -129,8 +129,9 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule FINDINGS_FOLLOW_FROM_THEIR_SNAPSHOT = noClasses()
             .that()
-            .haveNameMatching(".*\\.report\\.(ClusterFindings|Finding|ClusterHealthDescriber|FindingHistory"
-                    + "|(Observation|Partition|DamagedReplica|RemoteStorage)Findings)")
+            .haveNameMatching(
+                    ".*\\.report\\.(ClusterFindings|Finding|ClusterHealthDescriber|FindingHistory"
+                            + "|(Observation|Partition|DamagedReplica|RemoteStorage)Findings|(schema|mirror)\\.\\w+FindingRules)")
             .should()
             .dependOnClassesThat()
             .haveSimpleName("Admin")

@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.broker.app.extension.BrokerExtension;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -10,6 +12,7 @@ import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,6 +48,11 @@ public record CliContext(
     /** The context of a command, from its {@code @Spec CommandSpec}. */
     public static CliContext of(CommandSpec spec) {
         return ((RootCommand) spec.root().userObject()).context();
+    }
+
+    /** Returns the rules with which the options add their findings. */
+    public List<FindingRules> findingRules() {
+        return BrokerExtension.findingRulesOf(catalog.extensions());
     }
 
     /** Returns the bootstrap brokers, as {@code HOST:PORT,…}. */

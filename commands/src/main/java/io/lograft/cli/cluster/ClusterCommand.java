@@ -103,7 +103,8 @@ public final class ClusterCommand extends ParentOnlyCommand {
         protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
             Optional<ProbeReport> probe = probeOptions.run(context, cluster);
             List<String> probeTroubles = probe.map(ProbeReport::troubles).orElse(List.of());
-            ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofClusterWithNotes();
+            ClusterFindings findings =
+                    new ClusterFindingsCollector(cluster.admin(), context.findingRules()).ofClusterWithNotes();
             ClusterDescription description = findings.health().cluster();
             Optional<QuorumDescription> quorum = findings.health().quorum();
             List<String> troubles =

@@ -47,7 +47,7 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         Duration passed = Duration.ofSeconds(Math.max(0, seconds));
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
-            List<Finding> waits = new ExplainFindingsCollector(admin).ofStreams(group);
+            List<Finding> waits = new ExplainFindingsCollector(admin, context.findingRules()).ofStreams(group);
             if (!waits.isEmpty()
                     && admin.groups().list().stream()
                             .noneMatch(known -> known.groupId().equals(group))) {
@@ -64,7 +64,8 @@ public final class ExplainGroupCommand implements Callable<Integer> {
             }
             GroupDescription now = admin.groups().describe(group);
             context.print(ExplainCommandOutput.of(
-                    "group " + group, new ExplainFindingsCollector(admin).ofGroup(before, now, passed)));
+                    "group " + group,
+                    new ExplainFindingsCollector(admin, context.findingRules()).ofGroup(before, now, passed)));
         }
         return 0;
     }

@@ -47,7 +47,7 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
                             ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'"));
             context.print(ExplainCommandOutput.of(
                     requested.toString(),
-                    new ExplainFindingsCollector(admin)
+                    new ExplainFindingsCollector(admin, context.findingRules())
                             .ofPartitions(described, List.of(partition))
                             .get(number)));
         }

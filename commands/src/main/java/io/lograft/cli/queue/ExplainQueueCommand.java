@@ -32,7 +32,8 @@ final class ExplainQueueCommand extends QueueSubcommand {
         QueueDescription explained =
                 key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
-        List<Finding> findings = new ExplainFindingsCollector(cluster.admin()).ofQueue(explained, nowMs);
+        List<Finding> findings =
+                new ExplainFindingsCollector(cluster.admin(), context.findingRules()).ofQueue(explained, nowMs);
         List<UnfinishedQueueRecord> holdups = UnfinishedQueueRecord.worst(explained);
         String subject = "queue " + queue;
         record Explained(String subject, List<Finding.Advice> findings, List<QueueJson.HeldRecord> holdups) {}

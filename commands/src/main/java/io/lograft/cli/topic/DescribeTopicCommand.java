@@ -84,7 +84,7 @@ final class DescribeTopicCommand extends ConnectedCommand {
         List<TopicDescription> described = names.isEmpty()
                 ? admin.describeReplicas(List.of())
                 : names.stream().map(admin::describeTopic).toList();
-        findings = new ClusterFindingsCollector(admin).ofTopics(described);
+        findings = new ClusterFindingsCollector(admin, context.findingRules()).ofTopics(described);
         List<TopicDescription> topics = names.isEmpty()
                 ? described.stream()
                         .filter(topic -> !shown(topic).isEmpty())

@@ -1,11 +1,13 @@
 package io.lograft.it.load;
 
+import io.lograft.broker.app.extension.BrokerExtension;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
+import io.lograft.options.Extensions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +110,9 @@ public final class UnservedClientCheck implements AutoCloseable {
     private Answer ask() {
         try {
             TopicDescription described = cluster.admin().describeTopic(topic);
-            ClusterFindings findings = new ClusterFindingsCollector(cluster.admin()).ofTopics(List.of(described));
+            ClusterFindings findings = new ClusterFindingsCollector(
+                            cluster.admin(), BrokerExtension.findingRulesOf(Extensions.all()))
+                    .ofTopics(List.of(described));
             return new Answer(
                     partition -> names(findings, described, partition),
                     findings.sentences().toString());

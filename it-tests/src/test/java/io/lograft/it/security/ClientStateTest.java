@@ -2,6 +2,7 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.app.extension.BrokerExtension;
 import io.lograft.broker.report.ClusterFindingsCollector;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
@@ -11,6 +12,7 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Prometheus;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
+import io.lograft.options.Extensions;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -84,7 +86,9 @@ final class ClientStateTest {
         try (Lograft cluster = Lograft.connect(broker.bootstrap());
                 KafkaPipeline scripts = connect()) {
             cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
-            assertThat(new ClusterFindingsCollector(cluster.admin()).ofCluster().problems())
+            assertThat(new ClusterFindingsCollector(cluster.admin(), BrokerExtension.findingRulesOf(Extensions.all()))
+                            .ofCluster()
+                            .problems())
                     .isEmpty();
             scripts.ask(
                     newProducers(scripts, 400).stream()
@@ -93,7 +97,9 @@ final class ClientStateTest {
                     8,
                     ProduceResponseData.class);
 
-            assertThat(new ClusterFindingsCollector(cluster.admin()).ofCluster().sentences())
+            assertThat(new ClusterFindingsCollector(cluster.admin(), BrokerExtension.findingRulesOf(Extensions.all()))
+                            .ofCluster()
+                            .sentences())
                     .anyMatch(finding -> finding.startsWith("new producers are refused by broker 1"));
         }
     }

@@ -51,6 +51,7 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
@@ -100,6 +101,7 @@ public final class BrokerNode implements AutoCloseable {
     private final BrokerLifecycle lifecycle = new BrokerLifecycle();
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final BrokerHooks hooks = new BrokerHooks();
+    private final List<FindingRules> findingRules;
     private final BrokerConfig config;
     private final BrokerSettings settings;
     private final Consumer<Throwable> fatal;
@@ -139,6 +141,7 @@ public final class BrokerNode implements AutoCloseable {
             LoadedBrokerConfig reading, List<? extends BrokerExtension> extensions, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
         this.fatal = fatal;
+        findingRules = BrokerExtension.findingRulesOf(extensions);
         config = reading.config();
         settings = reading.atStart();
         sizing = ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool());
@@ -190,7 +193,7 @@ public final class BrokerNode implements AutoCloseable {
             extension.addTo(core);
             extension.addConsoleRoutes(consoleRoutes);
         }
-        ownClients.addTo(lifecycle, consoleRoutes, hooks, fatal);
+        ownClients.addTo(lifecycle, consoleRoutes, hooks, findingRules, fatal);
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(config, member.session());
         addFeatures(parts, coordinators, loops, remote, compactions, announcer);
@@ -238,6 +241,7 @@ public final class BrokerNode implements AutoCloseable {
                         new HealthObserverWiring(config, member, security, compactions)
                                 .observer(loops, hooks.healthSources()),
                         storage::ownStore,
+                        findingRules,
                         metrics,
                         fatal)
                 .addTo(lifecycle, member.loop(), announcer);

@@ -14,8 +14,10 @@ import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,9 +47,13 @@ final class EmbeddedClientWiring {
     }
 
     void addTo(
-            BrokerLifecycle lifecycle, ConsoleApiRoutes consoleRoutes, BrokerHooks hooks, Consumer<Throwable> fatal) {
+            BrokerLifecycle lifecycle,
+            ConsoleApiRoutes consoleRoutes,
+            BrokerHooks hooks,
+            List<FindingRules> findingRules,
+            Consumer<Throwable> fatal) {
         addSimpleApi(lifecycle, fatal);
-        addConsole(lifecycle, consoleRoutes, hooks);
+        addConsole(lifecycle, consoleRoutes, hooks, findingRules);
     }
 
     private void addSimpleApi(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
@@ -69,7 +75,8 @@ final class EmbeddedClientWiring {
         return SimpleApiLimits.of(settings, parts.config().heap().plan());
     }
 
-    private void addConsole(BrokerLifecycle lifecycle, ConsoleApiRoutes routes, BrokerHooks hooks) {
+    private void addConsole(
+            BrokerLifecycle lifecycle, ConsoleApiRoutes routes, BrokerHooks hooks, List<FindingRules> findingRules) {
         BrokerConfig config = parts.config();
         ConsoleHandler console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
@@ -86,7 +93,8 @@ final class EmbeddedClientWiring {
                 security.httpAuthenticator(),
                 clients,
                 readBudget,
-                hooks::consoleDecoder);
+                hooks::consoleDecoder,
+                findingRules);
         lifecycle.addRoutes(router -> console.addTo(router, routes));
         lifecycle.onStop(StopStage.FRONTS, console::close);
     }

@@ -8,6 +8,7 @@ import io.lograft.broker.monitoring.EventLog;
 import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.FindingHistory;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.client.ClusterHealth;
 import io.lograft.model.Problem;
@@ -38,6 +39,7 @@ final class FindingsMonitor {
     private record Published(List<Finding> problems, Map<Problem, Long> sinceMs) {}
 
     private final HealthSnapshotGatherer gatherer;
+    private final List<FindingRules> options;
     private final EventLog eventLog;
     private final Clock clock;
     private final Executor worker;
@@ -50,8 +52,14 @@ final class FindingsMonitor {
     private volatile Published published = new Published(List.of(), Map.of());
 
     /** {@code worker} must run one task at a time. */
-    FindingsMonitor(HealthSnapshotGatherer gatherer, EventLog eventLog, Clock clock, Executor worker) {
+    FindingsMonitor(
+            HealthSnapshotGatherer gatherer,
+            List<FindingRules> options,
+            EventLog eventLog,
+            Clock clock,
+            Executor worker) {
         this.gatherer = gatherer;
+        this.options = options;
         this.eventLog = eventLog;
         this.clock = clock;
         this.worker = worker;
@@ -108,7 +116,7 @@ final class FindingsMonitor {
         long wallMs = clock.wallMs();
         ClusterHealth health = ClusterHealth.of(gatherer.withMetadata(ofBrokers));
         List<Finding> problems = ClusterFindings.of(
-                        HealthSnapshot.basic(Instant.ofEpochMilli(wallMs), health, List.of()))
+                        HealthSnapshot.basic(Instant.ofEpochMilli(wallMs), health, List.of()), options)
                 .problems();
         for (String text : history.update(problems, wallMs)) {
             eventLog.add(

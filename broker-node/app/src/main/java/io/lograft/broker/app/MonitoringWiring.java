@@ -38,6 +38,7 @@ import io.lograft.broker.monitoring.OpenTransactionMetrics;
 import io.lograft.broker.monitoring.TopicTrafficCounters;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
@@ -95,6 +96,7 @@ final class MonitoringWiring {
             RepairService repairs,
             BrokerHealthObserver observer,
             Supplier<BrokerStore> ownStore,
+            List<FindingRules> findingRules,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -116,7 +118,7 @@ final class MonitoringWiring {
                 peers,
                 worker,
                 clock::nowMs);
-        findings = new FindingsMonitor(health, eventLog, clock, worker);
+        findings = new FindingsMonitor(health, findingRules, eventLog, clock, worker);
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(

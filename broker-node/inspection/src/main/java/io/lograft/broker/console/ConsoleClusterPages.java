@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Builds the JSON for the web console's cluster overview, health, balance and event pages. */
-record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
+record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query, ClusterFindingsCollector collector) {
     record ClusterPage(
             String clusterId,
             int answeredBy,
@@ -38,11 +38,11 @@ record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
     record ClusterEvent(Instant timeMs, String kind, String text) {}
 
     ConsoleClusterPages(ConsoleRequest request) {
-        this(request.admin(), request.query());
+        this(request.admin(), request.query(), new ClusterFindingsCollector(request.admin(), request.findingRules()));
     }
 
     ClusterPage cluster() {
-        ClusterFindings findings = new ClusterFindingsCollector(admin).ofCluster();
+        ClusterFindings findings = collector.ofCluster();
         ClusterDescription cluster = findings.health().cluster();
         Operations.ClusterLoad load = admin.operations().load();
         return new ClusterPage(
@@ -65,7 +65,7 @@ record ConsoleClusterPages(Admin admin, ConsoleQueryParameters query) {
 
     /** Returns the data for the health indicator on every page. */
     Health health() {
-        return new Health(new ClusterFindingsCollector(admin).ofCluster().sentences());
+        return new Health(collector.ofCluster().sentences());
     }
 
     EventList events() {

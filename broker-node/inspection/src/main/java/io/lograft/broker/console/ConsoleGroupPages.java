@@ -127,7 +127,8 @@ record ConsoleGroupPages(ConsoleRequest visit) {
         GroupLagSampleCache.Earlier before = samples.before(
                 caller.identity().text(), group, caller.authorizer().clock().nowMs());
         try {
-            return new ExplainFindingsCollector(visit.admin()).ofGroup(before.group(), group, before.passed());
+            return new ExplainFindingsCollector(visit.admin(), visit.findingRules())
+                    .ofGroup(before.group(), group, before.passed());
         } catch (LograftException failed) {
             // The rest of the page matters most while the cluster is unhealthy.
             return List.of(Finding.unexplained(failed.getMessage()));

@@ -17,6 +17,7 @@ import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.RequestOrigin;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -78,6 +79,7 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
     private final ConsoleUserClientCache clients;
     private final EmbeddedConsumerMemoryBudget reading;
     private final Function<Lograft, RecordDecoder> decoders;
+    private final List<FindingRules> findingRules;
     private final ConsoleConcurrencyLimiter requests = ConsoleConcurrencyLimiter.fourAtATime(SLOT_WAIT_MAX);
     private final ConsoleConcurrencyLimiter searches = ConsoleConcurrencyLimiter.oneAtATime(SLOT_WAIT_MAX);
 
@@ -89,7 +91,9 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
             HttpAuthenticator authenticator,
             EmbeddedClientFactory own,
             EmbeddedConsumerMemoryBudget reading,
-            Function<Lograft, RecordDecoder> decoders) {
+            Function<Lograft, RecordDecoder> decoders,
+            List<FindingRules> findingRules) {
+        this.findingRules = findingRules;
         this.decoders = decoders;
         this.access = access;
         this.contact = contact;
@@ -206,7 +210,8 @@ public final class ConsoleHandler implements HttpApi, AutoCloseable {
                         ConsoleQueryParameters.parse(request.query() + "&" + request.body()),
                         caller,
                         clients.of(caller.identity()),
-                        mayChange)));
+                        mayChange,
+                        findingRules)));
             };
             // The slot is released before the response is sent, so a user who does not read it blocks no other user.
             return turns.run(Tenant.of(caller.identity()), work)

@@ -81,7 +81,7 @@ record ConsoleQueuePages(ConsoleRequest visit) {
                 QueueJson.summary(queue),
                 visit.query().page(queue.partitions(), QueueJson::partition),
                 QueueTextFormatter.rules(queue),
-                Finding.json(new ExplainFindingsCollector(visit.admin()).ofQueue(queue, nowMs)),
+                Finding.json(new ExplainFindingsCollector(visit.admin(), visit.findingRules()).ofQueue(queue, nowMs)),
                 UnfinishedQueueRecord.worst(queue).stream()
                         .map(unfinished -> blockedRecordRow(unfinished, nowMs))
                         .toList(),

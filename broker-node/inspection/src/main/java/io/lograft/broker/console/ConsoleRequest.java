@@ -4,6 +4,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.AclEvaluator;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.report.FindingRules;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import java.util.List;
@@ -15,8 +16,14 @@ import java.util.Optional;
  * @param query the parameters of the URL and of a form in the body
  * @param cluster calls the brokers on the caller's behalf, so that they check the caller's permissions
  * @param mayChange false if the console accepts no changes from this browser
+ * @param findingRules those of the broker's options
  */
-public record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft cluster, boolean mayChange) {
+public record ConsoleRequest(
+        ConsoleQueryParameters query,
+        Caller caller,
+        Lograft cluster,
+        boolean mayChange,
+        List<FindingRules> findingRules) {
 
     public Admin admin() {
         return cluster.admin();

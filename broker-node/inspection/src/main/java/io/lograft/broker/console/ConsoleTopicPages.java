@@ -166,7 +166,7 @@ final class ConsoleTopicPages {
         List<TopicDescription> described = topics.stream()
                 .map(listed -> TopicImageDescriber.describe(listed.topic()))
                 .toList();
-        ClusterFindings findings = new ClusterFindingsCollector(admin).ofTopics(described);
+        ClusterFindings findings = new ClusterFindingsCollector(admin, request.findingRules()).ofTopics(described);
         return described.stream().collect(Collectors.toMap(TopicDescription::name, topic -> state(topic, findings)));
     }
 
@@ -180,7 +180,7 @@ final class ConsoleTopicPages {
     TopicPage topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
         Resource resource = Resource.topic(topic.name());
-        ClusterFindings states = new ClusterFindingsCollector(admin).ofTopics(List.of(topic));
+        ClusterFindings states = new ClusterFindingsCollector(admin, request.findingRules()).ofTopics(List.of(topic));
         Map<Integer, List<Finding>> findings = explain(topic, states);
         return new TopicPage(
                 query.page(
@@ -228,7 +228,7 @@ final class ConsoleTopicPages {
         try {
             TopicDescription detailed =
                     admin.describeReplicas(List.of(topic.name())).getFirst();
-            return new ExplainFindingsCollector(admin)
+            return new ExplainFindingsCollector(admin, request.findingRules())
                     .ofPartitions(
                             detailed,
                             detailed.partitions().stream()

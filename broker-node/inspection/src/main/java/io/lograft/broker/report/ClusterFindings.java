@@ -45,8 +45,8 @@ public final class ClusterFindings {
                 .add(finding));
     }
 
-    /** Derives all findings, the worst first. */
-    public static ClusterFindings of(HealthSnapshot snapshot) {
+    /** Derives all findings of the core and of these options, the worst first. */
+    public static ClusterFindings of(HealthSnapshot snapshot, List<FindingRules> options) {
         ClusterHealth health = snapshot.health();
         List<Finding> all = new ArrayList<>(ClusterHealthDescriber.findings(health));
         all.addAll(DamagedReplicaFindings.of(health, snapshot.topics()));
@@ -58,10 +58,11 @@ public final class ClusterFindings {
                     .forEach(partition ->
                             all.addAll(PartitionFindings.of(topic, partition, health.cluster(), snapshot.fencing())));
         }
-        all.addAll(ObservationFindings.of(health.observations(), snapshot.now()));
+        all.addAll(new ObservationFindings(options).of(health.observations(), snapshot.now()));
         all.addAll(OperatorWaitFindings.of(health.observations()));
+        options.forEach(option -> all.addAll(option.ofCluster(health, snapshot.now())));
         all.addAll(RemoteStorageFindings.ofCluster(health.storage(), snapshot.now()));
-        snapshot.uploads().map(RemoteStorageFindings::ofPartitions).ifPresent(all::addAll);
+        all.addAll(snapshot.causes());
         snapshot.balance().map(BalanceFindings::of).ifPresent(all::addAll);
         all.addAll(ClusterHealthDescriber.neverMatching(snapshot.acls()));
         return new ClusterFindings(snapshot, all);

@@ -5,6 +5,7 @@ import io.lograft.client.ClusterHealth;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,45 +14,54 @@ import java.util.function.Supplier;
  * Takes a {@link HealthSnapshot} through the SDK, and returns its findings. The methods differ only in the details that they
  * ask for. They block, and throw {@link LograftException} if no broker responds.
  */
-public record ClusterFindingsCollector(Admin admin) {
+public record ClusterFindingsCollector(Admin admin, List<FindingRules> options) {
     /** Returns all that makes the cluster unhealthy. */
     public ClusterFindings ofCluster() {
-        return ClusterFindings.of(
-                HealthSnapshot.basic(Instant.now(), admin.operations().health(), List.of()));
+        return judge(HealthSnapshot.basic(Instant.now(), admin.operations().health(), List.of()));
     }
 
     /** Also asks for what only adds notes: the controller's moves and the ACLs. */
     public ClusterFindings ofClusterWithNotes() {
         ClusterHealth health = admin.operations().health();
-        return ClusterFindings.of(new HealthSnapshot(
+        return judge(new HealthSnapshot(
                 Instant.now(),
                 health,
                 List.of(),
                 List.of(),
-                Optional.empty(),
+                List.of(),
                 BalanceFindings.fetchStatus(admin, health.cluster(), ""),
                 tryQuery(admin.access()::entries).orElse(List.of())));
     }
 
     /** Returns the findings with those of these topics' partitions. It needs no permission on the cluster. */
     public ClusterFindings ofTopics(List<TopicDescription> topics) {
-        return ClusterFindings.of(
-                HealthSnapshot.basic(Instant.now(), admin.operations().healthOfTopics(), topics));
+        return judge(HealthSnapshot.basic(Instant.now(), admin.operations().healthOfTopics(), topics));
     }
 
     /** Returns the findings with all that is known about the causes in one topic, which has its replicas' states. */
     public ClusterFindings ofTopicWithCauses(TopicDescription topic) {
         ClusterHealth health = admin.operations().health();
-        return ClusterFindings.of(new HealthSnapshot(
+        return judge(new HealthSnapshot(
                 Instant.now(),
                 health,
                 List.of(topic),
                 admin.describeFencing(),
-                RemoteStorageFindings.usesStore(topic)
-                        ? Optional.of(admin.storage().status(topic.name()))
-                        : Optional.empty(),
+                causesIn(topic),
                 BalanceFindings.fetchStatus(admin, health.cluster(), topic.name()),
                 List.of()));
+    }
+
+    private List<Finding> causesIn(TopicDescription topic) {
+        List<Finding> causes = new ArrayList<>();
+        options.forEach(option -> causes.addAll(option.causesIn(topic, admin)));
+        if (RemoteStorageFindings.usesStore(topic)) {
+            causes.addAll(RemoteStorageFindings.ofPartitions(admin.storage().status(topic.name())));
+        }
+        return causes;
+    }
+
+    private ClusterFindings judge(HealthSnapshot snapshot) {
+        return ClusterFindings.of(snapshot, options);
     }
 
     /**

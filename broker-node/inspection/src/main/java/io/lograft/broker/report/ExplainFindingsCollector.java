@@ -16,13 +16,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Diagnoses a consumer group, a queue or a partition, for the {@code explain} commands and the web console. It takes from the
  * {@link ClusterFindings} those that affect the subject, and adds what is up to the application. Its calls block.
  */
-public record ExplainFindingsCollector(Admin admin) {
+public record ExplainFindingsCollector(Admin admin, List<FindingRules> options) {
     private static final Set<Problem> OF_READERS =
             EnumSet.of(Problem.DAMAGED, Problem.REMOTE_OBJECT_LOST, Problem.LEADER_NOT_SERVING, Problem.READS_FAILING);
 
@@ -31,11 +30,11 @@ public record ExplainFindingsCollector(Admin admin) {
         List<Finding> findings =
                 new ArrayList<>(now.waitsForRelease() ? List.of(ofWaitingGroup(now.groupId())) : List.of());
         findings.addAll(new TransactionFindingsCollector(admin).aboutGroup(now, passed));
-        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin, options).ofTopics(List.of());
         findings.addAll(atCoordinator(ofCluster, now.coordinator().brokerId()));
         for (GroupDescription.Partition partition : now.partitions()) {
             findings.addAll(ofReader(
-                    ofCluster, partition.topicPartition(), partition.committed().orElse(0), OF_READERS::contains));
+                    ofCluster, partition.topicPartition(), partition.committed().orElse(0), Set.of()));
         }
         findings.addAll(GroupFindings.of(before, now, passed, starts(now)));
         return findings;
@@ -66,20 +65,18 @@ public record ExplainFindingsCollector(Admin admin) {
 
     /** Diagnoses a queue from its description. */
     public List<Finding> ofQueue(QueueDescription queue, long nowMs) {
-        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopics(List.of());
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin, options).ofTopics(List.of());
         List<Finding> findings = new ArrayList<>(atCoordinator(ofCluster, queue.coordinator()));
         for (QueueDescription.Progress partition : queue.partitions()) {
             findings.addAll(ofReader(
-                    ofCluster,
-                    partition.partition(),
-                    partition.startOffset(),
-                    kind -> OF_READERS.contains(kind) || kind == Problem.QUEUES_FAILING));
+                    ofCluster, partition.partition(), partition.startOffset(), Set.of(Problem.QUEUES_FAILING)));
         }
         findings.addAll(QueueFindings.of(queue, nowMs));
         return findings;
     }
 
-    private static List<Finding> atCoordinator(ClusterFindings ofCluster, int coordinator) {
+    /** Returns the findings that affect the groups of this coordinator. */
+    public static List<Finding> atCoordinator(ClusterFindings ofCluster, int coordinator) {
         return ofCluster.problems().stream()
                 .filter(finding -> finding.kind() == Problem.GROUPS_FAILING
                         && finding.brokers().contains(coordinator))
@@ -87,11 +84,16 @@ public record ExplainFindingsCollector(Admin admin) {
                 .toList();
     }
 
-    /** Returns the findings of a partition that a reader at this offset has not passed yet. */
-    private static List<Finding> ofReader(
-            ClusterFindings ofCluster, TopicPartition partition, long offset, Predicate<Problem> matters) {
+    /**
+     * Returns the findings of a partition that a reader at this offset has not passed yet.
+     *
+     * @param ownKinds what holds up this reader, beside what holds up all readers
+     */
+    public static List<Finding> ofReader(
+            ClusterFindings ofCluster, TopicPartition partition, long offset, Set<Problem> ownKinds) {
         return ofCluster.ofPartition(partition).stream()
-                .filter(finding -> matters.test(finding.kind()) && offset < finding.endOffset())
+                .filter(finding -> OF_READERS.contains(finding.kind()) || ownKinds.contains(finding.kind()))
+                .filter(finding -> offset < finding.endOffset())
                 .map(finding -> new Finding(
                         "reads " + partition + ", which "
                                 + explained(finding, ofCluster).what(),
@@ -119,7 +121,7 @@ public record ExplainFindingsCollector(Admin admin) {
     /** The findings by the numbers of the partitions, which come from {@link Admin#describeReplicas}. */
     public Map<Integer, List<Finding>> ofPartitions(
             TopicDescription topic, List<TopicDescription.Partition> partitions) {
-        ClusterFindings ofCluster = new ClusterFindingsCollector(admin).ofTopicWithCauses(topic);
+        ClusterFindings ofCluster = new ClusterFindingsCollector(admin, options).ofTopicWithCauses(topic);
         Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
         for (TopicDescription.Partition partition : partitions) {
             List<Finding> findings = new ArrayList<>();

@@ -53,11 +53,11 @@ public record Finding(
     /** A finding as JSON of {@code explain} and the console's pages. */
     public record Advice(String what, Optional<String> next) {}
 
-    Finding(String what, String next) {
+    public Finding(String what, String next) {
         this(what, next, List.of());
     }
 
-    Finding(String what, String next, List<TopicPartition> partitions) {
+    public Finding(String what, String next, List<TopicPartition> partitions) {
         this(Optional.empty(), List.of(), partitions, Long.MAX_VALUE, Optional.empty(), what, "", next);
     }
 
@@ -70,15 +70,15 @@ public record Finding(
         return new Finding("cannot be explained now: " + cause, "lograft cluster health");
     }
 
-    static Finding ofCluster(Problem kind, String what) {
+    public static Finding ofCluster(Problem kind, String what) {
         return ofBrokers(kind, List.of(), what);
     }
 
-    static Finding ofBrokers(Problem kind, List<Integer> brokers, String what) {
+    public static Finding ofBrokers(Problem kind, List<Integer> brokers, String what) {
         return new Finding(Optional.of(kind), brokers, List.of(), Long.MAX_VALUE, Optional.empty(), what, "", "");
     }
 
-    static Finding ofPartition(Problem kind, TopicPartition partition, Finding explained) {
+    public static Finding ofPartition(Problem kind, TopicPartition partition, Finding explained) {
         return new Finding(
                 Optional.of(kind),
                 List.of(),
@@ -108,15 +108,15 @@ public record Finding(
         return new Finding(problem, brokers, partitions, offset, since, what, detail, next);
     }
 
-    Finding withSince(Optional<Instant> time) {
+    public Finding withSince(Optional<Instant> time) {
         return new Finding(problem, brokers, partitions, endOffset, time, what, detail, next);
     }
 
-    Finding withDetail(String text) {
+    public Finding withDetail(String text) {
         return new Finding(problem, brokers, partitions, endOffset, since, what, text, next);
     }
 
-    Finding withAdvice(String text) {
+    public Finding withAdvice(String text) {
         return new Finding(problem, brokers, partitions, endOffset, since, what, detail, text);
     }
 

@@ -4,7 +4,6 @@ import io.lograft.access.AccessEntry;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterHealth;
-import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import java.time.Instant;
 import java.util.List;
@@ -16,18 +15,18 @@ import java.util.Optional;
  *
  * @param topics those whose partitions get findings of their own
  * @param fencing why brokers are fenced
- * @param uploads the uploads of the partitions of {@code topics}
+ * @param causes what the options have found in the partitions of {@code topics}
  */
 public record HealthSnapshot(
         Instant now,
         ClusterHealth health,
         List<TopicDescription> topics,
         List<BrokerFencing> fencing,
-        Optional<StorageStatus> uploads,
+        List<Finding> causes,
         Optional<BalanceDescription> balance,
         List<AccessEntry> acls) {
     /** Creates a snapshot without the parts that cost further requests. */
     public static HealthSnapshot basic(Instant now, ClusterHealth health, List<TopicDescription> topics) {
-        return new HealthSnapshot(now, health, topics, List.of(), Optional.empty(), Optional.empty(), List.of());
+        return new HealthSnapshot(now, health, topics, List.of(), List.of(), Optional.empty(), List.of());
     }
 }

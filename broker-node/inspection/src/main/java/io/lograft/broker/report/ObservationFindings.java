@@ -1,5 +1,7 @@
 package io.lograft.broker.report;
 
+import static io.lograft.broker.report.ObservationRule.UNSERVED_MIN;
+
 import io.lograft.client.ClusterHealth.Observation;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
@@ -19,25 +21,26 @@ import java.util.stream.Collectors;
  * and background tasks that fall behind. It needs no known cause. Pure.
  */
 final class ObservationFindings {
-    /** Longer than a failover takes, and short enough for the gauge to show it before a client has waited for 30 seconds. */
-    private static final Duration UNSERVED_MIN = Duration.ofSeconds(15);
-
     private static final String SEE_LOG = "see that broker's log";
-
-    /**
-     * How one kind of observation is judged.
-     *
-     * @param verb says what is wrong with the observation's subject; {@code %s} stands for its duration
-     */
-    private record Rule(Duration durationMin, String verb, String advice) {}
 
     /** The observations that one sentence sums up. */
     private record Place(Problem kind, int brokerId, String subject) {}
 
-    private ObservationFindings() {}
+    private final List<FindingRules> options;
+
+    ObservationFindings(List<FindingRules> options) {
+        this.options = options;
+    }
 
     /** Empty for a kind that this version does not expect from a broker. */
-    private static Optional<Rule> ruleOf(Problem kind) {
+    private Optional<ObservationRule> ruleOf(Problem kind) {
+        return ruleOfCore(kind)
+                .or(() -> options.stream()
+                        .flatMap(option -> option.ruleOf(kind).stream())
+                        .findFirst());
+    }
+
+    private static Optional<ObservationRule> ruleOfCore(Problem kind) {
         return Optional.ofNullable(
                 switch (kind) {
                     case WRITES_FAILING,
@@ -45,42 +48,41 @@ final class ObservationFindings {
                             GROUPS_FAILING,
                             TRANSACTIONS_FAILING,
                             QUEUES_FAILING,
-                            REQUESTS_FAILING -> new Rule(UNSERVED_MIN, "are not served", "");
-                    case LEADER_NOT_SERVING -> new Rule(UNSERVED_MIN, "are refused", SEE_LOG);
+                            REQUESTS_FAILING -> ObservationRule.UNSERVED;
+                    case LEADER_NOT_SERVING -> new ObservationRule(UNSERVED_MIN, "are refused", SEE_LOG);
                     case REMOTE_OBJECT_LOST ->
-                        new Rule(
+                        new ObservationRule(
                                 Duration.ZERO,
                                 "need an object that remote storage has lost",
                                 "run \"lograft storage verify\"");
                     case BROKER_SILENT ->
-                        new Rule(UNSERVED_MIN, "gets no answer", "see that broker's /healthz, and check the network");
+                        new ObservationRule(
+                                UNSERVED_MIN, "gets no answer", "see that broker's /healthz, and check the network");
                     case PRODUCERS_REFUSED ->
-                        new Rule(
+                        new ObservationRule(
                                 Duration.ZERO,
                                 "are refused",
                                 "raise max.producer.states or the heap, or fix the client that the broker's log names");
                     case LIMIT_REFUSING ->
-                        new Rule(
+                        new ObservationRule(
                                 UNSERVED_MIN,
                                 "keeps refusing clients",
                                 "raise that limit or the heap, or fix the client that the broker's log names");
                     // After a jump, a broker distrusts its clock for 10 minutes.
-                    case RETENTION_BEHIND -> new Rule(Duration.ofMinutes(15), "is %s behind", "");
-                    case COMPACTION_BEHIND -> new Rule(Duration.ofHours(1), "is %s behind", SEE_LOG);
+                    case RETENTION_BEHIND ->
+                        new ObservationRule(Duration.ofMinutes(15), "retention", "is %s behind", "");
+                    case COMPACTION_BEHIND -> new ObservationRule(Duration.ofHours(1), "is %s behind", SEE_LOG);
                     case SCRUB_BEHIND ->
-                        new Rule(Duration.ofHours(1), "is %s behind", "raise log.scrub.bytes.per.second");
-                    case MIRROR_BEHIND -> new Rule(Duration.ofMinutes(5), "is %s behind", "");
-                    case MIRROR_STALLED ->
-                        new Rule(Duration.ofMinutes(5), "makes no progress", "run \"lograft mirror describe\"");
-                    case MIRROR_FAILED -> new Rule(Duration.ZERO, "has failed", "run \"lograft mirror describe\"");
+                        new ObservationRule(Duration.ofHours(1), "is %s behind", "raise log.scrub.bytes.per.second");
                     case SETTINGS_CONFLICT ->
-                        new Rule(
+                        new ObservationRule(
                                 Duration.ofMinutes(1),
+                                "compaction",
                                 "cannot reach the records in remote storage",
                                 "give the topic cleanup.policy=delete; until then it keeps all tombstones, and no retention applies");
-                    case SECURITY -> new Rule(Duration.ZERO, "", "");
+                    case SECURITY -> new ObservationRule(Duration.ZERO, "", "");
                     case FILES_DIFFER ->
-                        new Rule(
+                        new ObservationRule(
                                 Duration.ZERO,
                                 "",
                                 "make the files equal, or run \"lograft broker config --set KEY=VALUE\"");
@@ -88,7 +90,7 @@ final class ObservationFindings {
                 });
     }
 
-    static List<Finding> of(List<Observation> observations, Instant now) {
+    List<Finding> of(List<Observation> observations, Instant now) {
         Map<Place, List<Observation>> byPlace = observations.stream()
                 .filter(one -> ruleOf(one.kind())
                         .filter(rule -> one.duration().compareTo(rule.durationMin()) >= 0)
@@ -110,7 +112,7 @@ final class ObservationFindings {
     }
 
     /** Describes the observation that has lasted longest, and names the partitions of all. */
-    private static Finding summary(List<Observation> alike, Instant now) {
+    private Finding summary(List<Observation> alike, Instant now) {
         Observation first = alike.getFirst();
         List<Integer> broker = List.of(first.brokerId());
         if (first.kind() == Problem.SECURITY || first.kind() == Problem.FILES_DIFFER) {
@@ -132,7 +134,7 @@ final class ObservationFindings {
                 .withAdvice(ruleOf(first.kind()).orElseThrow().advice());
     }
 
-    private static Finding detail(Observation one, TopicPartition partition, Instant now) {
+    private Finding detail(Observation one, TopicPartition partition, Instant now) {
         Finding explained = new Finding(
                 (one.kind().isNote() ? "has a delay: " : "has a problem: ") + what(one),
                 ruleOf(one.kind()).orElseThrow().advice());
@@ -142,7 +144,7 @@ final class ObservationFindings {
                 .withDetail(cause(one));
     }
 
-    private static String what(Observation one) {
+    private String what(Observation one) {
         String verb = ruleOf(one.kind())
                 .orElseThrow()
                 .verb()
@@ -156,14 +158,9 @@ final class ObservationFindings {
     }
 
     /** A user who may not describe the cluster gets no subject. */
-    private static String subject(Observation one) {
+    private String subject(Observation one) {
         if (one.subject().isEmpty()) {
-            return switch (one.kind()) {
-                case RETENTION_BEHIND -> "retention";
-                case SETTINGS_CONFLICT -> "compaction";
-                case MIRROR_BEHIND, MIRROR_STALLED, MIRROR_FAILED -> "its mirror";
-                default -> "requests";
-            };
+            return ruleOf(one.kind()).orElseThrow().subject();
         }
         return one.kind() == Problem.LIMIT_REFUSING ? "the limit " + one.subject() : one.subject();
     }

@@ -3,7 +3,6 @@ package io.lograft.broker.report;
 import io.lograft.client.ClusterHealth.Observation;
 import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Problem;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,26 +13,17 @@ final class OperatorWaitFindings {
     private OperatorWaitFindings() {}
 
     static List<Finding> of(List<Observation> observations) {
-        List<Finding> findings = new ArrayList<>();
         List<String> changelogs = observations.stream()
                 .filter(one -> one.kind() == Problem.STREAMS_WAITING)
                 .map(Observation::subject)
                 .distinct()
                 .sorted()
                 .toList();
-        if (!changelogs.isEmpty()) {
-            findings.add(Finding.ofCluster(
-                            Problem.STREAMS_WAITING,
-                            "a Kafka Streams application " + StreamsChangelogs.reason(changelogs))
-                    .withAdvice(StreamsChangelogs.cure("APPLICATION-ID")));
+        if (changelogs.isEmpty()) {
+            return List.of();
         }
-        if (observations.stream().anyMatch(one -> one.kind() == Problem.SCHEMA_IDS_PAUSED)) {
-            findings.add(Finding.ofCluster(
-                            Problem.SCHEMA_IDS_PAUSED,
-                            "the registry refuses new schemas, because mirrored or restored records may name ids that it lacks")
-                    .withAdvice("bring those schemas with \"lograft schema import\" if there are any, and then run"
-                            + " \"lograft schema config --mode READWRITE\""));
-        }
-        return findings;
+        return List.of(Finding.ofCluster(
+                        Problem.STREAMS_WAITING, "a Kafka Streams application " + StreamsChangelogs.reason(changelogs))
+                .withAdvice(StreamsChangelogs.cure("APPLICATION-ID")));
     }
 }

@@ -7,6 +7,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConsoleAuditTest {
@@ -15,7 +16,8 @@ class ConsoleAuditTest {
             ConsoleQueryParameters.parse("user=bob%0Afake&password=hush&key=hush&value=hush&headers=hush"),
             access.caller("alice", ""),
             null,
-            true);
+            true,
+            List.of());
 
     @Test
     void aChangeIsOneLineWithItsUserAndWithoutSecrets() {

@@ -24,7 +24,9 @@ final class Snapshots {
             ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
         Map<Problem, Instant> since =
                 ages.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, age -> NOW.minus(age.getValue())));
-        return ClusterFindings.of(HealthSnapshot.basic(
-                NOW, new ClusterHealth(cluster, quorum, NO_STORAGE, List.of(), List.of(), since), List.of()));
+        return ClusterFindings.of(
+                HealthSnapshot.basic(
+                        NOW, new ClusterHealth(cluster, quorum, NO_STORAGE, List.of(), List.of(), since), List.of()),
+                List.of());
     }
 }

@@ -6,6 +6,8 @@ import io.lograft.broker.report.ClusterFindings;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.broker.report.TopicImageDescriber;
+import io.lograft.broker.report.mirror.MirrorFindingRules;
+import io.lograft.broker.report.schema.SchemaFindingRules;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -136,10 +138,14 @@ public final class UnservedClientChecker {
                         .observe());
             }
         }
-        return ClusterFindings.of(HealthSnapshot.basic(
-                Instant.ofEpochMilli(SimMachine.rightTimeMs(world)),
-                ClusterHealth.of(mistake.apply(snapshot.build())),
-                image.topics().stream().map(TopicImageDescriber::describe).toList()));
+        return ClusterFindings.of(
+                HealthSnapshot.basic(
+                        Instant.ofEpochMilli(SimMachine.rightTimeMs(world)),
+                        ClusterHealth.of(mistake.apply(snapshot.build())),
+                        image.topics().stream()
+                                .map(TopicImageDescriber::describe)
+                                .toList()),
+                List.of(new SchemaFindingRules(), new MirrorFindingRules()));
     }
 
     private static BrokerHealthObserver observer(SimProcess process) {

@@ -6,6 +6,8 @@ import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.console.mirror.ConsoleMirrorRoutes;
 import io.lograft.broker.metrics.MetricDefinition;
 import io.lograft.broker.mirror.runtime.MirrorMetric;
+import io.lograft.broker.report.FindingRules;
+import io.lograft.broker.report.mirror.MirrorFindingRules;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
 import io.lograft.cli.mirror.MirrorCommand;
@@ -34,6 +36,11 @@ public final class MirrorExtension implements CliExtension {
     @Override
     public List<MetricDefinition> metrics() {
         return List.of(MirrorMetric.values());
+    }
+
+    @Override
+    public List<FindingRules> findingRules() {
+        return List.of(new MirrorFindingRules());
     }
 
     @Override

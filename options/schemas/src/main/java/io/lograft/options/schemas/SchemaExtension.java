@@ -5,6 +5,8 @@ import io.lograft.broker.app.schema.wiring.SchemaRegistryWiring;
 import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.console.schema.ConsoleSchemaRoutes;
 import io.lograft.broker.metrics.MetricDefinition;
+import io.lograft.broker.report.FindingRules;
+import io.lograft.broker.report.schema.SchemaFindingRules;
 import io.lograft.broker.schema.SchemaMetric;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.cli.CliExtension;
@@ -38,6 +40,11 @@ public final class SchemaExtension implements CliExtension {
     @Override
     public List<MetricDefinition> metrics() {
         return List.of(SchemaMetric.values());
+    }
+
+    @Override
+    public List<FindingRules> findingRules() {
+        return List.of(new SchemaFindingRules());
     }
 
     @Override
