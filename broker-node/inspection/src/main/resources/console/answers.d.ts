@@ -13,8 +13,6 @@ interface Answers {
   "broker": BrokerPage;
   "cancel-move": Done;
   "cancel-retirement": Done;
-  "check-mirror": MirrorChecked;
-  "check-schema": SchemaChecked;
   "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
@@ -28,7 +26,6 @@ interface Answers {
   "create-user": Done;
   "delete-acl": Done;
   "delete-group": Done;
-  "delete-mirror": Done;
   "delete-offsets": Done;
   "delete-queue": Done;
   "delete-quota": Done;
@@ -37,7 +34,6 @@ interface Answers {
   "drain-broker": Drained;
   "end-maintenance": Done;
   "events": EventList;
-  "fail-over-mirror": MirrorEnding;
   "forget-broker": Done;
   "group": GroupPage;
   "groups": GroupList;
@@ -45,12 +41,8 @@ interface Answers {
   "health": Health;
   "history": Charts;
   "make-controller": Done;
-  "mirror": MirrorPage;
-  "mirrors": MirrorList;
   "moves": MoveList;
-  "pause-mirror": Done;
   "produce": Produced;
-  "promote-mirror": MirrorEnding;
   "purge-topic": Done;
   "queue": QueuePage;
   "queue-reset-plan": QueueResetPlan;
@@ -59,14 +51,12 @@ interface Answers {
   "records": ScanStep;
   "redrive-letters": Redriven;
   "redrive-queue": Redriven;
-  "register-schema": SchemaRegistered;
   "remove-voter": Done;
   "replace-broker": Done;
   "reset": FormerOffsets;
   "reset-plan": ResetPlan;
   "reset-queue": Done;
   "restore-topic": Restored;
-  "resume-mirror": Done;
   "retry-queue": Retried;
   "rights": OwnRights;
   "role": RolePage;
@@ -78,9 +68,6 @@ interface Answers {
   "sign-in-options": SignInOptions;
   "sign-out": Done;
   "storage": StoragePage;
-  "subject": SubjectPage;
-  "subjects": SubjectList;
-  "throttle-mirror": Done;
   "topic": TopicPage;
   "topic-queues": QueuesOfTopic;
   "topics": TopicList;
@@ -404,57 +391,6 @@ type LocalView = {
   choices: SettingChoices;
   process: BrokerProcess | null;
 };
-type MirrorChecked = {
-  safe: boolean;
-  findings: MirrorDifference[];
-};
-type MirrorCopy = TopicPartition & {
-  state: string;
-  endOffset: number | null;
-  sourceEndOffset: number | null;
-  lagRecords: number | null;
-  lagMs: number | null;
-  note: string;
-};
-type MirrorDifference = {
-  kind: string;
-  serious: boolean;
-  subjects: string[];
-  problem: string;
-  cure: string;
-};
-type MirrorEnding = {
-  partitions: MirrorCopy[];
-  notes: string[];
-  groupsAtRisk: Rewind[];
-  skippedRecords: SkippedByGroup[];
-  findings: MirrorDifference[];
-};
-type MirrorList = Paged<MirrorSummary>;
-type MirrorPage = MirrorSummary & Paged<MirrorCopy> & {
-  denial: string | null;
-};
-type MirrorSummary = {
-  name: string;
-  state: string;
-  source: string;
-  configFile: string;
-  schemaRegistry: string;
-  topicPatterns: string[];
-  excludedTopicPatterns: string[];
-  groupPatterns: string[];
-  throttleBytesPerSecond: number;
-  keep: boolean;
-  access: string;
-  topicCount: number;
-  partitionCount: number;
-  failedPartitionCount: number;
-  lagRecords: number | null;
-  lagMs: number | null;
-  groupCount: number;
-  offsetsAgeMs: number | null;
-  notes: string[];
-};
 type MoveList = Paged<MoveState> & {
   denial: string | null;
 };
@@ -617,11 +553,6 @@ type Restored = {
 type Retried = {
   retried: number;
 };
-type Rewind = {
-  name: string;
-  topics: string[];
-  rewindCommand: string;
-};
 type Right = {
   permission: string;
   resource: string;
@@ -657,32 +588,6 @@ type ScanStep = {
 type Schema = Partial<DecodedText> & {
   id: string;
   problem?: string;
-};
-type SchemaChecked = {
-  reasons: string[];
-  warnings: string[];
-};
-type SchemaLink = {
-  name: string;
-  subject: string;
-  version: number;
-};
-type SchemaRegistered = {
-  version: number;
-  id: number;
-};
-type SchemaRow = {
-  subject: string;
-  version: number;
-  id: number;
-  type: string;
-  isDeleted: boolean;
-  references: SchemaLink[];
-};
-type SchemaText = {
-  version: number;
-  type: string;
-  text: string;
 };
 type Series = {
   measure: string;
@@ -723,11 +628,6 @@ type Sickness = {
 type SignInOptions = {
   singleSignOn: ConsoleSignOn | null;
 };
-type SkippedByGroup = {
-  name: string;
-  recordCount: number;
-  topics: string[];
-};
 type StoragePage = Stores & Paged<StoredTopic> & {
   deletedTopics: DeletedTopic[];
   denial: string | null;
@@ -753,17 +653,6 @@ type Stores = {
   brokers: BrokerStore[];
   silentBrokers: number[];
   backups: Backups;
-};
-type SubjectList = Paged<SchemaRow> & {
-  denial: string | null;
-};
-type SubjectPage = Paged<SchemaRow> & {
-  compatibility: string;
-  mode: string;
-  shown: SchemaText;
-  against: SchemaText;
-  denial: string | null;
-  checkDenial: string | null;
 };
 type TopicDenials = {
   produce: string | null;

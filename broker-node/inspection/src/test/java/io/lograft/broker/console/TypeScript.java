@@ -27,9 +27,11 @@ final class TypeScript {
     private final Map<String, Class<?>> records = new HashMap<>();
     private final Map<String, String> declarations = new TreeMap<>();
 
-    /** The declarations of all records that {@link #name} has met. */
-    String declarations() {
-        return String.join("", declarations.values());
+    /** Returns the declarations of the records that {@link #name} has first met since the last call. */
+    String takeDeclarations() {
+        String text = String.join("", declarations.values());
+        declarations.clear();
+        return text;
     }
 
     String name(Type type) {
