@@ -158,8 +158,6 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><version>${project.version}</version></dependency>
@@ -169,6 +167,8 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-remote-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-remote-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-table-commands</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -18,7 +18,6 @@
     <module>controller</module>
     <module>replication</module>
     <module>coordinators</module>
-    <module>remote-storage</module>
     <module>protocols</module>
     <module>inspection</module>
     <module>app</module>

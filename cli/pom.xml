@@ -22,6 +22,7 @@
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-remote-storage</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-table-commands</artifactId></dependency>
   </dependencies>
 

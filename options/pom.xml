@@ -17,6 +17,7 @@
   <modules>
     <module>schemas</module>
     <module>mirrors</module>
+    <module>remote-storage</module>
     <module>tables</module>
   </modules>
 </project>

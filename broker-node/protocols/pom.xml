@@ -13,7 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId></dependency>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
     <!-- The messages of Kafka's protocol. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <!-- The bodies of the rest:// listener. Its parser tells where a value stands, so records are not copied. -->

@@ -4,15 +4,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.lograft</groupId>
-    <artifactId>lograft-broker</artifactId>
+    <artifactId>lograft-options</artifactId>
     <version>0.9.0-SNAPSHOT</version>
   </parent>
-  <artifactId>lograft-broker-remote-storage</artifactId>
-  <name>Lograft broker: remote storage</name>
+  <artifactId>lograft-remote-storage</artifactId>
+  <name>Lograft option: remote storage</name>
   <description>Tiers, backups and restores, in a directory, in S3 or in Azure.</description>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <!-- A backup contains the schema registry. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
     <!-- STS exchanges a web identity for credentials. -->
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId></dependency>
@@ -28,6 +30,7 @@
       <dependencies>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>

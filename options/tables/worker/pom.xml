@@ -20,6 +20,8 @@
   <dependencies>
     <!-- The worker runs with the jars of the command line. -->
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><scope>provided</scope></dependency>
+    <!-- It writes tables with the object stores and credentials of remote storage. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-remote-storage</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version></dependency>
     <dependency>
       <groupId>org.apache.iceberg</groupId><artifactId>iceberg-data</artifactId><version>${iceberg.version}</version>

@@ -13,7 +13,6 @@ interface Answers {
   "broker": BrokerPage;
   "cancel-move": Done;
   "cancel-retirement": Done;
-  "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
   "configure-broker": Done;
@@ -43,7 +42,6 @@ interface Answers {
   "make-controller": Done;
   "moves": MoveList;
   "produce": Produced;
-  "purge-topic": Done;
   "queue": QueuePage;
   "queue-reset-plan": QueueResetPlan;
   "queues": QueueList;
@@ -56,7 +54,6 @@ interface Answers {
   "reset": FormerOffsets;
   "reset-plan": ResetPlan;
   "reset-queue": Done;
-  "restore-topic": Restored;
   "retry-queue": Retried;
   "rights": OwnRights;
   "role": RolePage;
@@ -67,7 +64,6 @@ interface Answers {
   "sign-in": Done;
   "sign-in-options": SignInOptions;
   "sign-out": Done;
-  "storage": StoragePage;
   "topic": TopicPage;
   "topic-queues": QueuesOfTopic;
   "topics": TopicList;
@@ -93,12 +89,6 @@ type AclList = Paged<Keyed<Acl>> & ChangePermission;
 type Advice = {
   what: string;
   next: string | null;
-};
-type Backups = {
-  metadataSavedMs: number | null;
-  offsetsSavedMs: number | null;
-  behindMs: number;
-  obstacle: string | null;
 };
 type BalanceJson = {
   mode: string;
@@ -166,13 +156,6 @@ type BrokerProcess = {
   heapUsedBytes: number;
   heapMaxBytes: number;
 };
-type BrokerStore = {
-  brokerId: number;
-  url: string | null;
-  behindMs: number;
-  failingSinceMs: number | null;
-  lastFailure: StoreFailure | null;
-};
 type ChangePermission = {
   denial: string | null;
   isEnforced: boolean;
@@ -183,20 +166,6 @@ type Charts = {
   silentBrokers: number[];
   isIncomplete: boolean;
   series: Series[];
-};
-type CheckedStore = {
-  brokerId: number;
-  url: string | null;
-  writeMs: number | null;
-  readMs: number | null;
-  listMs: number | null;
-  deleteMs: number | null;
-  failure: string | null;
-};
-type CheckedStores = {
-  passed: boolean;
-  brokers: CheckedStore[];
-  downBrokers: number[];
 };
 type Client = Traffic & {
   connectionCount: number;
@@ -267,15 +236,6 @@ type DecodedText = {
   typeName: string;
   json: string;
   isCut: boolean;
-};
-type DeletedTopic = {
-  topic: string;
-  id: string;
-  partitionCount: number;
-  remoteBytes: number;
-  deletedMs: number;
-  restorableUntilMs: number | null;
-  brokersWithLogs: number[];
 };
 type Directory = {
   path: string;
@@ -547,9 +507,6 @@ type Restorable = {
   deletedMs: number | null;
   purgeDenial: string | null;
 };
-type Restored = {
-  warnings: string[];
-};
 type Retried = {
   retried: number;
 };
@@ -627,32 +584,6 @@ type Sickness = {
 };
 type SignInOptions = {
   singleSignOn: ConsoleSignOn | null;
-};
-type StoragePage = Stores & Paged<StoredTopic> & {
-  deletedTopics: DeletedTopic[];
-  denial: string | null;
-};
-type StoreFailure = {
-  timeMs: number;
-  message: string;
-};
-type StoredTopic = {
-  topic: string;
-  uploading: boolean;
-  backup: boolean;
-  partitionCount: number;
-  remoteBytes: number;
-  localBytes: number;
-  waitingRecords: number;
-  behindMs: number;
-  lastUploadMs: number | null;
-  lastFailure: StoreFailure | null;
-};
-type Stores = {
-  troubles: string[];
-  brokers: BrokerStore[];
-  silentBrokers: number[];
-  backups: Backups;
 };
 type TopicDenials = {
   produce: string | null;

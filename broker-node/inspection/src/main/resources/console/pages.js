@@ -8,7 +8,6 @@ import { OPTION_ENTRIES } from "./option-pages.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
 import { rights, role, roles } from "./roles.js";
-import { storage } from "./storage.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
 import { transactions } from "./transactions.js";
@@ -29,7 +28,6 @@ const CORE_MENU = {
   Clients: { clients },
   Queues: { queues, queue },
   Access: { users, roles, role, acls, quotas },
-  Storage: { storage },
   "Your rights": { rights },
 };
 
@@ -44,5 +42,5 @@ for (const [text, pages] of Object.entries(CORE_MENU)) {
 }
 
 /** The entries whose pages need the right to describe the cluster. */
-export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access", "Storage"];
+export const OF_CLUSTER = ["Cluster", "Moves", "Events", "Clients", "Access"];
 for (const entry of OPTION_ENTRIES) if (entry.ofCluster) OF_CLUSTER.push(entry.text);

@@ -21,7 +21,7 @@ const lastFailure = ({ lastFailure: last }) =>
   last === null ? "" : el("span", { class: "faint" }, "Last failure at ", moment(last.timeMs), `: ${last.message}`);
 
 /** @type {Page} */
-export const storage = (params, left) => {
+const storage = (params, left) => {
   const { failure, part } = feed("storage", params, left);
   const checked = el("div");
   return [
@@ -157,3 +157,6 @@ function checkResult({ brokers: all, downBrokers }) {
       : el("p", { class: "banner warn" }, `Broker ${downBrokers.join(", ")} is down, and was not checked.`),
   ];
 }
+
+/** @type {import("./option-pages.js").MenuEntry} */
+export default { text: "Storage", before: "Your rights", pages: { storage }, ofCluster: true };

@@ -3,6 +3,7 @@ package io.lograft.options;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.table.IcebergJobRunner;
 import io.lograft.options.mirrors.MirrorExtension;
+import io.lograft.options.remote.RemoteStorageExtension;
 import io.lograft.options.schemas.SchemaExtension;
 import io.lograft.options.tables.TableExtension;
 import java.util.List;
@@ -19,6 +20,10 @@ public final class Extensions {
     /** The same for a process that has the worker for tables, whose jars only {@code table run} gets. */
     public static List<CliExtension> all(IcebergJobRunner tableWorker) {
         SchemaExtension schemas = new SchemaExtension();
-        return List.of(schemas, new MirrorExtension(schemas), new TableExtension(tableWorker));
+        return List.of(
+                schemas,
+                new MirrorExtension(schemas),
+                new TableExtension(tableWorker),
+                new RemoteStorageExtension(schemas));
     }
 }

@@ -166,7 +166,7 @@ final class BrokerArchitectureTest {
                     "javax.net.ssl",
                     "org.apache.hc.core5.http",
                     "io.lograft.model",
-                    ROOT + "remote.(cloud|store)");
+                    ROOT + "remote.(cloud|config|store)");
 
     /** The library's own pipeline retries and reports its version, and its credentials search for a source. */
     @ArchTest

@@ -1,5 +1,7 @@
 package io.lograft.cli;
 
+import io.lograft.broker.dump.DumpedFileType;
+import io.lograft.cli.broker.LaterUploadFinder;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
 import io.lograft.cli.consume.ConsumeCommand;
@@ -16,16 +18,18 @@ import io.lograft.cli.produce.ProduceCommand;
 import io.lograft.cli.profile.ConnectionProfileCommand;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
-import io.lograft.cli.remote.RemoteStorageCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * What one command line offers: its top-level commands in the order of its help, and the hooks that options fill. It
@@ -37,7 +41,9 @@ public final class CommandCatalog {
 
     private final List<CliExtension> extensions;
     private final Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
+    private final List<DumpedFileType> dumpedTypes = new ArrayList<>();
     private RecordCodecs codecs = RecordCodecs.MISSING;
+    private LaterUploadFinder laterUploads = LaterUploadFinder.MISSING;
 
     private CommandCatalog(List<CliExtension> extensions) {
         this.extensions = extensions;
@@ -48,7 +54,6 @@ public final class CommandCatalog {
         nouns.put("queue", QueueCommands::new);
         nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
-        nouns.put("storage", RemoteStorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataQuorumCommand::new);
@@ -87,6 +92,31 @@ public final class CommandCatalog {
         });
     }
 
+    /** Adds a subcommand to the top-level command {@code noun}, whose help lists it just before {@code next}. */
+    public void addSubcommandBefore(String noun, String next, Supplier<Object> subcommand) {
+        Supplier<Object> parent = nouns.get(noun);
+        if (parent == null) {
+            throw new IllegalArgumentException("there is no command " + noun + " in " + nouns.keySet());
+        }
+        nouns.put(noun, () -> withSubcommand(new CommandLine(parent.get()), next, subcommand.get()));
+    }
+
+    /** Picocli can only append, so the subcommands from {@code next} on are removed and appended again. */
+    private static CommandSpec withSubcommand(CommandLine parent, String next, Object subcommand) {
+        CommandSpec spec = parent.getCommandSpec();
+        List<CommandLine> later = spec.subcommands().values().stream()
+                .distinct()
+                .dropWhile(command -> !command.getCommandName().equals(next))
+                .toList();
+        if (later.isEmpty()) {
+            throw new IllegalArgumentException(spec.name() + " has no subcommand " + next);
+        }
+        later.forEach(command -> spec.removeSubcommand(command.getCommandName()));
+        parent.addSubcommand(subcommand);
+        later.forEach(parent::addSubcommand);
+        return spec;
+    }
+
     Map<String, Supplier<Object>> nouns() {
         return Collections.unmodifiableMap(nouns);
     }
@@ -102,5 +132,23 @@ public final class CommandCatalog {
 
     public void convertRecordsWith(RecordCodecs converters) {
         codecs = converters;
+    }
+
+    /** Used by {@code metadata restore} and {@code metadata recover}. */
+    public LaterUploadFinder laterUploads() {
+        return laterUploads;
+    }
+
+    public void findLaterUploadsWith(LaterUploadFinder finder) {
+        laterUploads = finder;
+    }
+
+    /** The types of files that the options add to {@code log dump}. */
+    public List<DumpedFileType> dumpedTypes() {
+        return List.copyOf(dumpedTypes);
+    }
+
+    public void addDumpedType(DumpedFileType type) {
+        dumpedTypes.add(type);
     }
 }

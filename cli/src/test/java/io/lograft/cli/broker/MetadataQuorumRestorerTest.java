@@ -34,7 +34,7 @@ class MetadataQuorumRestorerTest {
         MetadataQuorumRestorer.Request dryRun = new MetadataQuorumRestorer.Request(
                 Optional.empty(), Optional.empty(), Optional.of(file), List.of(), true, false, false);
 
-        assertThatThrownBy(() -> MetadataQuorumRestorer.restore(dryRun, Map.of()))
+        assertThatThrownBy(() -> MetadataQuorumRestorer.restore(dryRun, LaterUploadFinder.MISSING, Map.of()))
                 .hasMessageContainingAll(logs.toString(), "has no metadata");
     }
 

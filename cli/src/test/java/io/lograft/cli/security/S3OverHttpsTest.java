@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.s3.S3Store;
-import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;

@@ -13,13 +13,9 @@ import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.KafkaServerProperties;
 import io.lograft.broker.app.config.LocalMachineProbe;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
-import io.lograft.broker.app.remote.ObjectStoreFactory;
 import io.lograft.broker.host.MetadataCopyFile;
 import io.lograft.broker.log.io.NioFileStore;
-import io.lograft.broker.remote.restore.ManifestPointerRecovery;
-import io.lograft.broker.remote.restore.RestoreBucketLister;
-import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.service.RemoteStorageUse;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.metadata.control.MetadataBackupRestorer;
@@ -44,10 +40,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -110,7 +102,8 @@ public final class MetadataQuorumRestorer {
      * Creates the quorum, unless this is a dry run. Throws {@link CliFailure} for an invalid configuration, or if a
      * broker of the cluster is running.
      */
-    public static Restored restore(Request request, Map<String, String> environment) throws IOException {
+    public static Restored restore(Request request, LaterUploadFinder finder, Map<String, String> environment)
+            throws IOException {
         BrokerConfig config = configOf(request, environment);
         if (new BrokerDirectoryLayout(config).runningProcess().isPresent()) {
             throw stillRuns(config.brokerId());
@@ -134,14 +127,14 @@ public final class MetadataQuorumRestorer {
         if (!request.isDryRun()) {
             checkSafe(source);
         }
-        Optional<ManifestPointerRecovery> recovery =
-                request.ignoresRemoteStorage() ? Optional.empty() : recoverPointers(config, image);
+        Optional<LaterUploadFinder.Found> recovery =
+                request.ignoresRemoteStorage() ? Optional.empty() : findLaterUploads(finder, config, image);
         if (!request.isDryRun()) {
             QuorumRestore.bootstrap(
                     quorum,
                     MetadataBackupRestorer.of(
                             chosen.revision()
-                                    .markUnconfirmed(recovery.map(ManifestPointerRecovery::image)
+                                    .markUnconfirmed(recovery.map(LaterUploadFinder.Found::image)
                                             .orElse(image)),
                             System.currentTimeMillis()));
         }
@@ -158,7 +151,7 @@ public final class MetadataQuorumRestorer {
                         .isPresent(),
                 config.brokerId().value(),
                 accessIn(image.access().values(), config.security().mode()),
-                recovery.map(found -> new LaterUploads(found.movedCount(), found.notes())));
+                recovery.map(LaterUploadFinder.Found::uploads));
     }
 
     /** Returns the newest copy in the log directories, of the same cluster as {@code named}. A failed disk is skipped. */
@@ -201,17 +194,13 @@ public final class MetadataQuorumRestorer {
      * Finds the uploads made since the metadata was saved. It runs even without tiered topics, because a topic may have
      * become tiered since.
      */
-    private static Optional<ManifestPointerRecovery> recoverPointers(BrokerConfig config, ClusterImage image) {
-        if (config.remote().url().isEmpty() && !ManifestPointerRecovery.isNeeded(image)) {
+    private static Optional<LaterUploadFinder.Found> findLaterUploads(
+            LaterUploadFinder finder, BrokerConfig config, ClusterImage image) {
+        if (config.remote().url().isEmpty() && !RemoteStorageUse.hasBegun(image)) {
             return Optional.empty();
         }
-        try (ObjectStore store = ObjectStoreFactory.open(config.brokerId(), config.remote());
-                ExecutorService threads = Executors.newFixedThreadPool(RestoreBucketLister.THREAD_COUNT)) {
-            var calls = new ThreadedAsyncObjectStore(store, threads, new ThreadedAsyncObjectStore.Counts());
-            RestoreBucketLister bucket = RestoreBucketLister.retrying(
-                    calls,
-                    pauseMs -> new CompletableFuture<Void>().completeOnTimeout(null, pauseMs, TimeUnit.MILLISECONDS));
-            return Optional.of(ManifestPointerRecovery.of(image, bucket));
+        try {
+            return Optional.of(finder.find(config, image));
         } catch (RequestFailedException failed) {
             throw new CliFailure(
                     failed.code().name(),

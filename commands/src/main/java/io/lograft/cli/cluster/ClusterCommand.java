@@ -18,7 +18,6 @@ import io.lograft.cli.probe.ProbeOptions;
 import io.lograft.cli.probe.ProbeReport;
 import io.lograft.cli.reassign.BalanceCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
-import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
@@ -34,7 +33,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code cluster …}: the CLI commands that describe, monitor, rebalance, back up and restore the cluster. */
+/** {@code cluster …}: the CLI commands that describe, monitor, rebalance and restore the cluster. */
 @Command(
         name = "cluster",
         description = "Describe the cluster, its health, events and load, even out that load, and restore it.",
@@ -45,8 +44,6 @@ import picocli.CommandLine.Mixin;
             TopCommand.class,
             BalanceCommand.class,
             RebalanceCommand.class,
-            RestoreCommands.BackUpCluster.class,
-            RestoreCommands.RestoreCluster.class,
             RestoreFilesCommand.class
         })
 public final class ClusterCommand extends ParentOnlyCommand {

@@ -1,7 +1,7 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.remote.store.CloudStoreSettingNames;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettingNames;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.RemoteStoragePlace;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;

@@ -138,6 +138,7 @@ final class MetadataBackupCommands {
                                 !isMeant,
                                 ignoresRemoteStorage,
                                 ignoresNewerCopies),
+                        context.catalog().laterUploads(),
                         context.environment());
             }
             context.print(CliCommandResult.of(

@@ -10,7 +10,6 @@ import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.WaitNotice;
-import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code topic …}: the CLI commands that create, list, describe, alter, delete and restore topics. */
+/** {@code topic …}: the CLI commands that create, list, describe, alter and delete topics. */
 @Command(
         name = "topic",
         description = "Create, list, describe, change, delete and restore topics, and delete their oldest records.",
@@ -41,8 +40,6 @@ import picocli.CommandLine.Parameters;
             TopicCommand.Alter.class,
             TopicCommand.AddPartitions.class,
             TopicCommand.Delete.class,
-            RestoreCommands.RestoreTopic.class,
-            RestoreCommands.PurgeTopic.class,
             TopicCommand.DeleteRecords.class,
             ElectLeaderCommand.class
         })

@@ -11,7 +11,7 @@ import com.azure.storage.common.sas.AccountSasPermission;
 import com.azure.storage.common.sas.AccountSasResourceType;
 import com.azure.storage.common.sas.AccountSasService;
 import com.azure.storage.common.sas.AccountSasSignatureValues;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.MissingProgram;
 import io.lograft.it.fixtures.Shell;

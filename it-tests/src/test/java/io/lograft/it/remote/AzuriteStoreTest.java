@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.app.remote.wiring.ObjectStoreFactory;
 import io.lograft.broker.remote.azure.AzureBlobStore;
 import io.lograft.broker.remote.cloud.CloudObjectStore;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreContract;
 import io.lograft.broker.remote.store.ObjectStoreException;

@@ -1,7 +1,7 @@
 package io.lograft.it.remote;
 
-import io.lograft.broker.app.remote.ObjectStoreFactory;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.app.remote.wiring.ObjectStoreFactory;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.hosts.Commands;

@@ -3,8 +3,8 @@ package io.lograft.it.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.remote.ObjectStoreFactory;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.app.remote.wiring.ObjectStoreFactory;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreContract;
 import io.lograft.broker.remote.store.ObjectStoreException;

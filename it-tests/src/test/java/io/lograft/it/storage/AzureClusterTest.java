@@ -3,7 +3,7 @@ package io.lograft.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.app.remote.wiring.ObjectStoreFactory;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.text.JsonTrees;

@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.HostPort;
@@ -27,8 +26,6 @@ import io.lograft.broker.app.process.FileDescriptorBudget;
 import io.lograft.broker.app.process.IdleMemoryReleaser;
 import io.lograft.broker.app.process.OsNetworkThreadInspector;
 import io.lograft.broker.app.process.ThreadPoolSizing;
-import io.lograft.broker.app.remote.RemoteStorageAdminWiring;
-import io.lograft.broker.app.remote.RemoteStorageWiring;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
@@ -49,7 +46,6 @@ import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LogDirectoryAdminHandler;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
-import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.EffectiveSettingResolver;
@@ -64,6 +60,7 @@ import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
+import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
@@ -145,6 +142,7 @@ public final class BrokerNode implements AutoCloseable {
         config = reading.config();
         settings = reading.atStart();
         sizing = ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool());
+        lifecycle.onStart(this::refuseUnusableStore);
         lifecycle.onStart(this::openListeners);
         lifecycle.onStop(StopStage.RESOURCES, metrics::close);
         security = new SecurityWiring(config, settings, this::image, sizing.writeLoops(), fatal);
@@ -162,8 +160,6 @@ public final class BrokerNode implements AutoCloseable {
         security.authorizer().awaitAcceptedMetadata(member::hasAcceptedMetadata);
         new ReplicationWiring(config, settings, member, storages).addTo(lifecycle, metrics);
         GrpcServiceFactory.Threads loops = serviceLoops();
-        RemoteStorageWiring remote = new RemoteStorageWiring(config, settings, member, threads, metrics);
-        remote.addTo(lifecycle);
         controller = controllerNode();
         addController();
         endpoints = new GrpcAndHttpListeners(
@@ -171,7 +167,8 @@ public final class BrokerNode implements AutoCloseable {
         kafka = new KafkaListenerLifecycle(config, member.session(), endpoints);
 
         GrpcServiceFactory.Parts parts = serviceParts(reading.resolver());
-        partitions = new ProduceAndFetchServices(parts, loops, remote.reads(), hooks::produceValidation);
+        partitions = new ProduceAndFetchServices(
+                parts, loops, hooks.tieredReads(), hooks.tieredReads(), hooks::produceValidation);
         CoordinatorServices coordinators =
                 new CoordinatorServices(parts, partitions, loops.queue(), security::mayCopyDeadLetters);
         EmbeddedClientWiring ownClients = new EmbeddedClientWiring(parts, security, this::ownAddress);
@@ -183,6 +180,8 @@ public final class BrokerNode implements AutoCloseable {
                 endpoints,
                 ownClients.clients(),
                 ownClients.readBudget(),
+                member,
+                threads,
                 member.loop(),
                 metrics,
                 lifecycle,
@@ -196,7 +195,7 @@ public final class BrokerNode implements AutoCloseable {
         ownClients.addTo(lifecycle, consoleRoutes, hooks, findingRules, fatal);
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(config, member.session());
-        addFeatures(parts, coordinators, loops, remote, compactions, announcer);
+        addFeatures(parts, coordinators, loops, compactions, announcer);
         addResourceLimits();
         GrpcServiceFactory.of(parts, partitions, coordinators, loops, metrics).forEach(lifecycle::addService);
         lifecycle.onStop(StopStage.SERVICES, endpoints::close);
@@ -214,7 +213,6 @@ public final class BrokerNode implements AutoCloseable {
             GrpcServiceFactory.Parts parts,
             CoordinatorServices coordinators,
             GrpcServiceFactory.Threads loops,
-            RemoteStorageWiring remote,
             Compactor.Stats compactions,
             BrokerSettingsAnnouncer announcer) {
         lifecycle.addService(security.service(parts.clientCommands(), partitions.barrier()));
@@ -226,11 +224,6 @@ public final class BrokerNode implements AutoCloseable {
                 hooks.restEncoders(),
                 member.loop().clock());
         new ClusterProbeWiring(parts, rest, hooks).addTo(lifecycle, member.loop());
-        ClusterBackupRuntime backups = new BackupRestoreWiring(
-                        parts, partitions, coordinators, remote, threads, hooks.schemaBackups())
-                .addTo(lifecycle, metrics);
-        RemoteStorageServiceApi storage = new RemoteStorageAdminWiring(remote, settings, member, threads)
-                .addTo(lifecycle, parts.state(), partitions.replicas(), backups, fatal);
         new MonitoringWiring(
                         parts,
                         partitions,
@@ -240,7 +233,7 @@ public final class BrokerNode implements AutoCloseable {
                         member.repairs(),
                         new HealthObserverWiring(config, member, security, compactions)
                                 .observer(loops, hooks.healthSources()),
-                        storage::ownStore,
+                        hooks.ownStore().orElse(this::noStore),
                         findingRules,
                         metrics,
                         fatal)
@@ -339,7 +332,18 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** This is the first step of the start, because the later ones need the gRPC port and its services. */
+    /** Without an option for it, a configured store would get neither uploads nor backups. */
+    private void refuseUnusableStore() throws IOException {
+        if (config.remote().url().isPresent() && hooks.ownStore().isEmpty()) {
+            throw new IOException("remote.storage.url is set, but this broker has no option for remote storage");
+        }
+    }
+
+    private BrokerStore noStore() {
+        return BrokerStore.newBuilder().setBrokerId(config.brokerId().value()).build();
+    }
+
+    /** This precedes the components' starts, because they need the gRPC port and its services. */
     private void openListeners() throws IOException {
         endpoints.start(
                 lifecycle.services(),

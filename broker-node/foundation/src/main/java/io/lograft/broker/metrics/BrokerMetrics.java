@@ -51,7 +51,7 @@ public interface BrokerMetrics {
         public void register(MetricDefinition metric, String label, DoubleSupplier value) {}
 
         @Override
-        public void register(Metric metric, String label, TimeHistogram times) {}
+        public void register(MetricDefinition metric, String label, TimeHistogram times) {}
     };
 
     /** A batch of a client was appended. */
@@ -100,5 +100,5 @@ public interface BrokerMetrics {
     void register(MetricDefinition metric, String label, DoubleSupplier value);
 
     /** Registers a histogram for one value of the metric's only label. */
-    void register(Metric metric, String label, TimeHistogram times);
+    void register(MetricDefinition metric, String label, TimeHistogram times);
 }

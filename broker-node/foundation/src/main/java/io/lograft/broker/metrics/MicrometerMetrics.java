@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,7 +53,8 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final TimeHistogram flushTimes = new TimeHistogram();
     private final TimeHistogram commitTimes = new TimeHistogram();
     /** The histograms by metric, and by the value of its only label. */
-    private final Map<Metric, Map<String, TimeHistogram>> histograms = new ConcurrentSkipListMap<>();
+    private final Map<MetricDefinition, Map<String, TimeHistogram>> histograms =
+            new ConcurrentSkipListMap<>(Comparator.comparing(MetricDefinition::baseName));
 
     /** Creates the registry, including the JVM and process metrics. */
     public MicrometerMetrics() {
@@ -208,7 +210,7 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     }
 
     @Override
-    public void register(Metric metric, String label, TimeHistogram times) {
+    public void register(MetricDefinition metric, String label, TimeHistogram times) {
         histograms
                 .computeIfAbsent(metric, absent -> new ConcurrentSkipListMap<>())
                 .put(label, times);

@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.RemoteStorageJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,11 +58,6 @@ public final class ConsoleApiRoutes {
         change("configure-topic", request -> new ConsoleTopicActions(request).configure());
         change("grow-topic", request -> new ConsoleTopicActions(request).grow());
         change("delete-topic", request -> new ConsoleTopicActions(request).delete());
-        change(
-                "restore-topic",
-                ConsoleTopicActions.Restored.class,
-                request -> new ConsoleTopicActions(request).restore());
-        change("purge-topic", request -> new ConsoleTopicActions(request).purge());
         change("produce", ConsoleTopicActions.Produced.class, request -> new ConsoleTopicActions(request).produce());
 
         GroupLagSampleCache samples = new GroupLagSampleCache();
@@ -105,15 +99,6 @@ public final class ConsoleApiRoutes {
                 "transactions",
                 ConsoleTransactionPages.TransactionList.class,
                 request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
-
-        view(
-                "storage",
-                ConsoleRemoteStoragePages.StoragePage.class,
-                request -> new ConsoleRemoteStoragePages(request).status());
-        change(
-                "check-storage",
-                RemoteStorageJson.CheckedStores.class,
-                request -> new ConsoleRemoteStoragePages(request).check());
 
         view("clients", ConsoleClientPages.ClientList.class, request -> new ConsoleClientPages(request).clients());
         view("users", ConsoleSecurityPages.UserList.class, request -> new ConsoleSecurityPages(request).users());

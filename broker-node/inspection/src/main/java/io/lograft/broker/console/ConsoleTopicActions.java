@@ -1,33 +1,26 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.RestoreRiskFormatter;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
-import io.lograft.client.RestoreAdmin;
 import io.lograft.model.FutureErrors;
-import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * Handles the web console's requests that create, configure, grow, delete or restore a topic, or produce a record to
+ * Handles the web console's requests that create, configure, grow or delete a topic, or produce a record to
  * it.
  */
 record ConsoleTopicActions(ConsoleRequest visit) {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(15);
-
-    record Restored(List<String> warnings) {}
 
     record Produced(int partition, long offset) {}
 
@@ -61,25 +54,6 @@ record ConsoleTopicActions(ConsoleRequest visit) {
 
     void delete() {
         visit.admin().deleteTopic(visit.query().required("topic"));
-    }
-
-    Restored restore() {
-        ConsoleQueryParameters query = visit.query();
-        String name = query.required("topic");
-        RestoreAdmin.RestoredTopicReport report = visit.admin()
-                .restores()
-                .restoreTopicAs(
-                        name,
-                        Optional.of(TopicId.parse(query.required("id"))),
-                        query.text("as").isEmpty() ? name : query.text("as"));
-        List<String> warnings = new ArrayList<>(report.notes());
-        warnings.addAll(RestoreRiskFormatter.lines(report.groupsAtRisk()));
-        return new Restored(warnings);
-    }
-
-    void purge() {
-        ConsoleQueryParameters query = visit.query();
-        visit.admin().restores().purgeTopic(query.required("topic"), Optional.of(TopicId.parse(query.required("id"))));
     }
 
     Produced produce() {

@@ -5,6 +5,7 @@ import io.lograft.broker.log.io.ReadOnlyFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -17,19 +18,26 @@ public final class LogDump {
     private final LogDumpOptions options;
     private final JournalDump journals;
     private final RecoveryPlanDump plans;
+    private final List<DumpedFileType> otherTypes;
 
-    private LogDump(LogDumpOutput out) {
+    private LogDump(LogDumpOutput out, List<DumpedFileType> otherTypes) {
+        this.otherTypes = otherTypes;
         this.out = out;
         this.journals = new JournalDump(out);
         this.plans = new RecoveryPlanDump(out);
         this.options = out.options();
     }
 
-    /** Returns the number of problems found. A dump whose output has ended stops, and reports none. */
-    public static long run(LogDumpOptions options, PrintStream stream) throws IOException {
+    /**
+     * Returns the number of problems found. A dump whose output has ended stops, and reports none.
+     *
+     * @param otherTypes the types of files that the options add
+     */
+    public static long run(LogDumpOptions options, List<DumpedFileType> otherTypes, PrintStream stream)
+            throws IOException {
         LogDumpOutput out = new LogDumpOutput(options, stream);
         try {
-            new LogDump(out).dump(options.path());
+            new LogDump(out, otherTypes).dump(options.path());
             out.summary();
         } catch (LogDumpOutput.OutputEndedException e) {
             return 0; // The stream's owner knows whether that is an error.
@@ -51,10 +59,9 @@ public final class LogDump {
         List<String> names = ReadOnlyFiles.list(path).orElse(List.of());
         if (MetadataDirectoryDump.isMetadata(path)) {
             new MetadataDirectoryDump(out).dump(path);
-        } else if (names.stream().anyMatch(RemoteStorageObjectDump::isRemote)) {
-            for (String name :
-                    names.stream().filter(RemoteStorageObjectDump::isRemote).toList()) {
-                RemoteStorageObjectDump.dump(out, path + "/" + name);
+        } else if (names.stream().anyMatch(name -> otherTypeOf(name).isPresent())) {
+            for (String name : names) {
+                dumpOtherType(path + "/" + name);
             }
         } else if (isPartition(names)) {
             partition(path);
@@ -140,12 +147,10 @@ public final class LogDump {
     private void file(String path) throws IOException {
         String name = LogDumpFileNames.of(path);
         OptionalLong base = LogDumpFileNames.leadingOffset(name);
-        if (AuxiliaryLogFileDump.dump(out, path) || journals.dump(path)) {
+        if (AuxiliaryLogFileDump.dump(out, path) || journals.dump(path) || dumpOtherType(path)) {
             return;
         }
-        if (RemoteStorageObjectDump.isRemote(name)) {
-            RemoteStorageObjectDump.dump(out, path);
-        } else if (MetadataDirectoryDump.isRaftLog(name)) {
+        if (MetadataDirectoryDump.isRaftLog(name)) {
             new MetadataDirectoryDump(out).dumpRaftLog(path);
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());
@@ -154,6 +159,19 @@ public final class LogDump {
         } else {
             throw new IOException(path + " is not a known type of file");
         }
+    }
+
+    /** Returns false if no option knows the file. */
+    private boolean dumpOtherType(String path) throws IOException {
+        Optional<DumpedFileType> type = otherTypeOf(LogDumpFileNames.of(path));
+        if (type.isPresent()) {
+            type.get().dump(out, path);
+        }
+        return type.isPresent();
+    }
+
+    private Optional<DumpedFileType> otherTypeOf(String name) {
+        return otherTypes.stream().filter(type -> type.matches(name)).findFirst();
     }
 
     private static boolean isIndex(String name) {

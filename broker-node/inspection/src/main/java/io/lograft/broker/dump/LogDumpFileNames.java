@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * The names of the files in a log directory, and parsers for their offsets and partitions, for {@code log dump}.
  * Stateless.
  */
-final class LogDumpFileNames {
+public final class LogDumpFileNames {
     static final String LOG = ".log";
     static final String OFFSET_INDEX = ".index";
     static final String TIME_INDEX = ".timeindex";
@@ -41,7 +41,7 @@ final class LogDumpFileNames {
 
     private LogDumpFileNames() {}
 
-    static String of(String path) {
+    public static String of(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 

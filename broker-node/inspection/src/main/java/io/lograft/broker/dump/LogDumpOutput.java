@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Prints the output of {@code log dump} as text or JSON, and counts the problems found. Not thread-safe. */
-final class LogDumpOutput {
+public final class LogDumpOutput {
     private static final String PROBLEM = "problem";
     private static final int HELD_MAX = 20_000;
 
@@ -38,7 +38,7 @@ final class LogDumpOutput {
         private static final long serialVersionUID = 1L;
     }
 
-    LogDumpOptions options() {
+    public LogDumpOptions options() {
         return options;
     }
 
@@ -82,7 +82,7 @@ final class LogDumpOutput {
     }
 
     /** Begins a file; the next documents belong to it. */
-    void file(String path, String type, long sizeBytes) {
+    public void file(String path, String type, long sizeBytes) {
         counts = counts.plus(1, 0, 0, 0, 0);
         print(new LogDumpEntry("file", new FileStart(path, type, sizeBytes)));
     }
@@ -94,7 +94,7 @@ final class LogDumpOutput {
         }
     }
 
-    void content(String kind, Record fields) {
+    public void content(String kind, Record fields) {
         content(new LogDumpEntry(kind, fields));
     }
 
@@ -103,13 +103,13 @@ final class LogDumpOutput {
     }
 
     /** Reports damage: the bytes differ from those that were written. */
-    void problem(String file, long position, long offset, String text) {
+    public void problem(String file, long position, long offset, String text) {
         counts = counts.plus(0, 0, 0, 1, 0);
         print(finding(PROBLEM, file, position, offset, text));
     }
 
     /** Reports an oddity that is no damage. */
-    void notice(String file, long position, long offset, String text) {
+    public void notice(String file, long position, long offset, String text) {
         counts = counts.plus(0, 0, 0, 0, 1);
         print(finding("notice", file, position, offset, text));
     }

@@ -26,7 +26,7 @@ import java.util.Optional;
  * stay invalid, they are reported as damage when they had been flushed or when valid batches follow. Otherwise they are
  * reported as an incomplete last write.
  */
-final class SegmentDump {
+public final class SegmentDump {
     private static final int ATTEMPTS = 3;
     /** A broker of 0.3.0 writes up to so many zeros behind the last batch of a segment. */
     private static final int ZEROS_BYTES_MAX = 128 << 10;
@@ -52,7 +52,7 @@ final class SegmentDump {
     }
 
     /** Shows or checks a run of batches in a file that is no segment. They stand alone, and none may be torn. */
-    static void dumpBatches(LogDumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
+    public static void dumpBatches(LogDumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
             throws IOException {
         PartitionDumpContext alone = new PartitionDumpContext(
                 LogDumpFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());

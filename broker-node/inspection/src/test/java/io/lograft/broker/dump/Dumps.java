@@ -32,7 +32,9 @@ final class Dumps {
         long problems;
         try (PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
             problems = LogDump.run(
-                    options.apply(LogDumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))), out);
+                    options.apply(LogDumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))),
+                    List.of(),
+                    out);
         }
         return new Result(
                 problems, bytes.toString(StandardCharsets.UTF_8).lines().toList());

@@ -67,7 +67,7 @@ public final class DumpFuzz {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, false, StandardCharsets.UTF_8);
         try {
-            LogDump.run(options, out);
+            LogDump.run(options, List.of(), out);
         } catch (IOException refused) {
             FuzzChecks.check(!DiskFault.describe(refused).isBlank(), "a refusal without a reason: " + refused);
         }

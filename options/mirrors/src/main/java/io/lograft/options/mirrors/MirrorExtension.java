@@ -45,6 +45,6 @@ public final class MirrorExtension implements CliExtension {
 
     @Override
     public void addCommands(CommandCatalog commands) {
-        commands.addBefore("storage", "mirror", MirrorCommand::new);
+        commands.addBefore("partition", "mirror", MirrorCommand::new);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.cli.remote;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.RestoreRiskFormatter;
+import io.lograft.broker.report.remote.RestoreRiskFormatter;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;

@@ -1,6 +1,6 @@
 package io.lograft.cli.remote;
 
-import io.lograft.broker.report.RemoteStorageJson;
+import io.lograft.broker.report.remote.RemoteStorageJson;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;

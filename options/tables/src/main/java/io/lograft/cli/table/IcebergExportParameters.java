@@ -1,6 +1,6 @@
 package io.lograft.cli.table;
 
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.model.ReplacedNames;

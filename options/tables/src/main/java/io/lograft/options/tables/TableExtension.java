@@ -30,6 +30,6 @@ public final class TableExtension implements CliExtension {
 
     @Override
     public void addCommands(CommandCatalog commands) {
-        commands.addBefore("storage", "table", () -> new IcebergTableCommand(worker));
+        commands.addBefore("partition", "table", () -> new IcebergTableCommand(worker));
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.table;
 
 import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
-import io.lograft.broker.remote.store.CloudStoreSettingNames;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettingNames;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;

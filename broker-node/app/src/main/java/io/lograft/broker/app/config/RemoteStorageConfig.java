@@ -1,8 +1,8 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
-import io.lograft.broker.remote.store.CloudStoreSettingNames;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettingNames;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,13 @@ package io.lograft.broker.app.extension;
 
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
+import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -15,6 +17,8 @@ import java.util.function.Consumer;
 /**
  * The parts of a broker on which an option builds. None of them has started yet.
  *
+ * @param member the replicas with their clocks and repairs
+ * @param threads creates threads that end when the broker stops
  * @param timers the loop that owns the metadata, which must never block
  * @param ownClients creates SDK clients of this broker
  * @param readBudget limits the memory of those clients' consumers
@@ -28,6 +32,8 @@ public record BrokerCore(
         GrpcAndHttpListeners listeners,
         EmbeddedClientFactory ownClients,
         EmbeddedConsumerMemoryBudget readBudget,
+        BrokerReplicationStack member,
+        ThreadSource threads,
         EventLoop timers,
         BrokerMetrics metrics,
         BrokerLifecycle lifecycle,

@@ -5,10 +5,14 @@ import io.lograft.broker.decode.RecordDecoder;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.service.ProduceSchemaValidation;
+import io.lograft.broker.service.offset.RemoteTimestampLookup;
+import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.client.Lograft;
+import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,7 +29,8 @@ public final class BrokerHooks {
     private RestSchemaEncoders restEncoders = MissingSchemaRegistry.INSTANCE;
     private Function<Lograft, RecordDecoder> consoleDecoders = cluster -> RecordDecoder.NONE;
     private GiveUpRangeHandler.SchemaIds lostSchemaIds = MissingSchemaRegistry.INSTANCE;
-    private SchemaBackups schemaBackups = MissingSchemaRegistry.INSTANCE;
+    private final TieredReads tieredReads = new TieredReads();
+    private Optional<Supplier<BrokerStore>> ownStore = Optional.empty();
 
     /** Checks the records of topics whose settings ask for it. */
     public ProduceSchemaValidation produceValidation() {
@@ -63,12 +68,23 @@ public final class BrokerHooks {
         lostSchemaIds = ids;
     }
 
-    public SchemaBackups schemaBackups() {
-        return schemaBackups;
+    /** Reads a partition from its local log and from the tier behind it. It may be kept before the hook is filled. */
+    public TieredReads tieredReads() {
+        return tieredReads;
     }
 
-    public void backUpSchemasWith(SchemaBackups backups) {
-        schemaBackups = backups;
+    /** Lets {@code batches}, which must also serve the local log, and {@code times} answer all reads. */
+    public void readTiersWith(FetchBatchSource batches, RemoteTimestampLookup times) {
+        tieredReads.use(batches, times);
+    }
+
+    /** Describes this broker's remote store for the cluster's health. Empty if no option can open a store. */
+    public Optional<Supplier<BrokerStore>> ownStore() {
+        return ownStore;
+    }
+
+    public void describeStoreWith(Supplier<BrokerStore> description) {
+        ownStore = Optional.of(description);
     }
 
     /** Returns what the options add to the broker's observations of its health. */

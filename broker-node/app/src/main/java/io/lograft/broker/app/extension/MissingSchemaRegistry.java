@@ -3,26 +3,20 @@ package io.lograft.broker.app.extension;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.api.operations.GiveUpRangeHandler;
-import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.validation.SchemaViolations;
 import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.InternalTopic;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordFault;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
 /** Fills the hooks of a broker that has no schema registry. It refuses everything that needs one. */
-enum MissingSchemaRegistry
-        implements ProduceSchemaValidation, RestSchemaEncoders, GiveUpRangeHandler.SchemaIds, SchemaBackups {
+enum MissingSchemaRegistry implements ProduceSchemaValidation, RestSchemaEncoders, GiveUpRangeHandler.SchemaIds {
     INSTANCE;
 
     private static final String REASON = "this broker has no schema registry";
@@ -54,28 +48,6 @@ enum MissingSchemaRegistry
     @Override
     public CompletableFuture<Void> skipThoseOfDamagedRecords() {
         return refused();
-    }
-
-    /** Saves nothing. If the cluster has schemas, a restore point must not be written without them. */
-    @Override
-    public SchemaBackupWriter<?> writer(BackupContext context, Executor reader) {
-        return new SchemaBackupWriter<SchemaRegistryBackupFile>(
-                context,
-                Optional::empty,
-                () -> context.image()
-                                .get()
-                                .topic(InternalTopic.SCHEMAS.topicName())
-                                .isPresent()
-                        ? refused()
-                        : CompletableFuture.completedFuture(null),
-                file -> file);
-    }
-
-    @Override
-    public void restore(SchemaRegistryBackupFile saved, int jumpCount, long wallMs) {
-        if (saved.content().hasRemaining()) {
-            throw new RequestFailedException(ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + REASON);
-        }
     }
 
     private static <T> CompletableFuture<T> refused() {

@@ -2,6 +2,7 @@ package io.lograft.broker.app.services;
 
 import io.grpc.BindableService;
 import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.api.admin.RemoteStorageConfigChecker;
 import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
 import io.lograft.broker.api.fetch.FetchSendBufferLimiter;
 import io.lograft.broker.api.fetch.FetchServiceApi;
@@ -22,7 +23,6 @@ import io.lograft.broker.api.queue.QueueSettingsView;
 import io.lograft.broker.api.queue.RedriveOffsetCommitter;
 import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.api.quorum.QuorumStatusProtoConverter;
-import io.lograft.broker.api.remote.RemoteStorageConfigChecker;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;

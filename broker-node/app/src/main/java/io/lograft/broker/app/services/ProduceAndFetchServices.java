@@ -2,7 +2,6 @@ package io.lograft.broker.app.services;
 
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.LeaderReadinessGate;
@@ -13,6 +12,8 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.RemoteTimestampLookup;
+import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
@@ -36,7 +37,8 @@ public final class ProduceAndFetchServices {
     public ProduceAndFetchServices(
             GrpcServiceFactory.Parts parts,
             GrpcServiceFactory.Threads threads,
-            RemoteLogReader remote,
+            FetchBatchSource batches,
+            RemoteTimestampLookup times,
             Supplier<ProduceSchemaValidation> schemas) {
         BrokerSession session = parts.session();
         ClusterState state = parts.state();
@@ -55,13 +57,13 @@ public final class ProduceAndFetchServices {
                 parts.metadata(),
                 barrier,
                 partition -> partition.diskThreads().searches(),
-                remote.times());
+                times);
         reader = new PartitionFetchCursorFactory(
                 parts.registry(),
                 parts.metadata(),
                 new FetchOffsetValidator(parts.metadata(), barrier),
                 offsets,
-                remote,
+                batches,
                 new FetchBufferPool(parts.config().heap().plan().bytes(MemoryBudgetCategory.READ_CACHE)));
         deletions = new RecordDeletionService(state, parts.registry(), parts.metadata(), barrier);
     }

@@ -1,4 +1,4 @@
-package io.lograft.broker.remote.store;
+package io.lograft.broker.remote.config;
 
 import java.net.URI;
 import java.util.Locale;

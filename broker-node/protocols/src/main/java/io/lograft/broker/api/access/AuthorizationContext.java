@@ -57,7 +57,7 @@ public final class AuthorizationContext<R> {
     }
 
     /** Ends the call unless the caller has this permission. For changes: the audit log includes the request. */
-    void require(Operation operation, Resource resource, Object request) {
+    public void require(Operation operation, Resource resource, Object request) {
         caller().authorize(operation, resource, () -> GrpcAuditFormatter.of(request))
                 .ifPresent(RequestFailedException::raise);
     }

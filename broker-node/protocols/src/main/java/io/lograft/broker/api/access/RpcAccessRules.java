@@ -21,7 +21,6 @@ import io.lograft.model.ProbeTopicNames;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
-import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.BalanceServiceGrpc;
 import io.lograft.proto.v1.ClusterProbeServiceGrpc;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -51,10 +50,7 @@ import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.QuorumServiceGrpc;
-import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
-import io.lograft.proto.v1.RestoreClusterRequest;
-import io.lograft.proto.v1.RestoreServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.TransactRequest;
@@ -81,8 +77,6 @@ public final class RpcAccessRules {
         queues();
         transactions();
         administration();
-        remoteStorage();
-        restores();
         operations();
         betweenBrokers();
     }
@@ -274,47 +268,6 @@ public final class RpcAccessRules {
         users(AdminServiceGrpc.getTransferMetadataLeadershipMethod()).onCluster(ALTER);
         users(LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod()).onCluster(DESCRIBE);
         users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
-    }
-
-    private void remoteStorage() {
-        users(RemoteStorageServiceGrpc.getDescribeStorageMethod()).onCluster(DESCRIBE);
-        // Both send requests to the store with the brokers' credentials, which may cost money.
-        users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
-        users(RemoteStorageServiceGrpc.getVerifyStorageMethod()).onCluster(ALTER);
-        brokers(RemoteStorageServiceGrpc.getProbeStorageMethod());
-        users(BackupServiceGrpc.getTakeRestorePointMethod()).onCluster(ALTER);
-        brokers(BackupServiceGrpc.getReadPointPartsMethod());
-    }
-
-    private void restores() {
-        // The permission to create a topic must not reveal deleted records.
-        users(RestoreServiceGrpc.getRestoreTopicMethod())
-                .checks((call, request) -> {
-                    call.require(ALTER, Resource.CLUSTER, request);
-                    if (!request.getNewName().isEmpty()) {
-                        // Under a new name the records leave the protection of their ACLs.
-                        call.require(READ, Resource.topic(request.getName()), request);
-                        call.require(WRITE, Resource.topic(request.getNewName()), request);
-                    }
-                })
-                .changesMetadata();
-        users(RestoreServiceGrpc.getFindDeletedTopicMethod()).onCluster(DESCRIBE);
-        users(RestoreServiceGrpc.getDescribeRestoreMethod()).onCluster(DESCRIBE);
-        // The permission to delete a topic must not be enough to make the deletion irreversible.
-        users(RestoreServiceGrpc.getPurgeTopicMethod())
-                .checks((call, request) -> {
-                    call.require(ALTER, Resource.CLUSTER, request);
-                    call.require(DELETE, Resource.topic(request.getName()), request);
-                })
-                .changesMetadata();
-        users(RestoreServiceGrpc.getRestoreClusterMethod())
-                .checks((call, request) -> {
-                    // A wrong URL may have credentials in it, which must not reach the audit log.
-                    RestoreClusterRequest shown = request.toBuilder().clearUrl().build();
-                    Stream.of(ALTER, ALTER_ACCESS, ALTER_CONFIGS)
-                            .forEach(operation -> call.require(operation, Resource.CLUSTER, shown));
-                })
-                .changesMetadata();
     }
 
     private void operations() {

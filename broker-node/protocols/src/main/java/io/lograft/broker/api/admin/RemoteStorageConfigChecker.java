@@ -1,4 +1,4 @@
-package io.lograft.broker.api.remote;
+package io.lograft.broker.api.admin;
 
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.BrokerImage;

@@ -2,8 +2,8 @@ package io.lograft.broker.api.operations;
 
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.concurrent.Futures;
-import io.lograft.broker.remote.inspect.RemoteStorageStatusReporter;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.RemoteStorageUse;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerRef;
@@ -136,7 +136,7 @@ public final class HealthSnapshotGatherer {
                 || !described.voters().equals(voters)) {
             DescribeHealthResponse.Builder part =
                     DescribeHealthResponse.newBuilder().setCluster(MetadataServiceApi.describe(state));
-            part.getStorageBuilder().setIsUsed(RemoteStorageStatusReporter.isUsed(image));
+            part.getStorageBuilder().setIsUsed(RemoteStorageUse.isUsed(image));
             described = new MetadataPart(image.index(), controller, voters, part.build());
         }
         return ofBrokers.toBuilder().mergeFrom(described.part()).build();

@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.app.schema.wiring.SchemaRegistryBackupAdapter;
+import io.lograft.broker.app.remote.wiring.SchemaRegistryBackupAdapter;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;

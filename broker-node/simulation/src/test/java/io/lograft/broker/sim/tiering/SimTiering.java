@@ -1,7 +1,6 @@
 package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -12,6 +11,7 @@ import io.lograft.broker.remote.runtime.RemoteStorageContext;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;

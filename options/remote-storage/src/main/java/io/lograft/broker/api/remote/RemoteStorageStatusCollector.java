@@ -2,6 +2,7 @@ package io.lograft.broker.api.remote;
 
 import io.lograft.broker.remote.inspect.RemoteStorageStatusReporter;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.RemoteStorageUse;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -56,7 +57,7 @@ public record RemoteStorageStatusCollector(
     private CompletableFuture<DescribeStorageResponse> gather(
             ClusterImage image, DescribeStorageRequest request, List<StoredPartition> partitions) {
         DescribeStorageResponse.Builder known = DescribeStorageResponse.newBuilder()
-                .setIsUsed(RemoteStorageStatusReporter.isUsed(image))
+                .setIsUsed(RemoteStorageUse.isUsed(image))
                 .addAllPartitions(partitions);
         if (!request.getBrokersOnly()) {
             known.addAllDeletedTopics(localInfo.deletedTopics(image, request.getTopic(), wallMs.getAsLong()));

@@ -1,10 +1,11 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.remote;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.RemoteStorageJson;
+import io.lograft.broker.report.remote.RemoteStorageJson;
 import io.lograft.client.StorageStatus;
 import java.time.Instant;
 import java.util.Comparator;

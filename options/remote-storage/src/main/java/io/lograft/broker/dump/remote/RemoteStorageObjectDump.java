@@ -1,5 +1,9 @@
-package io.lograft.broker.dump;
+package io.lograft.broker.dump.remote;
 
+import io.lograft.broker.dump.DumpedFileType;
+import io.lograft.broker.dump.LogDumpFileNames;
+import io.lograft.broker.dump.LogDumpOutput;
+import io.lograft.broker.dump.SegmentDump;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -22,7 +26,7 @@ import java.util.Optional;
  * Dumps or verifies a file from remote storage: a data object, a manifest or a manifest page. The file must be named
  * like its object key.
  */
-final class RemoteStorageObjectDump {
+public final class RemoteStorageObjectDump {
     private static final int SIZE_BYTES_MAX = 256 << 20;
 
     private record ManifestHead(
@@ -49,11 +53,20 @@ final class RemoteStorageObjectDump {
         this.path = path;
     }
 
-    static boolean isRemote(String name) {
-        return RemoteObjectKeys.parse(name).isPresent();
+    /** The files of remote storage, for {@code log dump}. */
+    public static final class FileType implements DumpedFileType {
+        @Override
+        public boolean matches(String name) {
+            return RemoteObjectKeys.parse(name).isPresent();
+        }
+
+        @Override
+        public void dump(LogDumpOutput out, String path) throws IOException {
+            RemoteStorageObjectDump.dump(out, path);
+        }
     }
 
-    static void dump(LogDumpOutput out, String path) throws IOException {
+    private static void dump(LogDumpOutput out, String path) throws IOException {
         RemoteObjectKeys.Name name =
                 RemoteObjectKeys.parse(LogDumpFileNames.of(path)).orElseThrow();
         Optional<ReadOnlyFile> opened = name.isWhole() ? ReadOnlyFiles.open(path) : Optional.empty();

@@ -14,7 +14,7 @@ import io.lograft.broker.remote.azure.AzureContainerCaller.BlobCall;
 import io.lograft.broker.remote.cloud.CloudCallLimits;
 import io.lograft.broker.remote.cloud.CloudObjectChecks;
 import io.lograft.broker.remote.cloud.CloudObjectStore;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.azure;
 
-import io.lograft.broker.remote.store.AzureLocation;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.AzureLocation;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 
 /** A container and key prefix, with the settings for reaching it. */
 record AzureContainerAddress(AzureLocation location, CloudStoreSettings access) {

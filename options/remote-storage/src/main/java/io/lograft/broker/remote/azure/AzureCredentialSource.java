@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.azure;
 
 import io.lograft.broker.remote.cloud.CloudSecretReader;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpMethod;
 import com.azure.core.http.HttpRequest;
 import io.lograft.broker.remote.cloud.CloudSecretReader;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

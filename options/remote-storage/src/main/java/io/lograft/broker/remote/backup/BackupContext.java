@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.backup;
 
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.concurrent.Executor;

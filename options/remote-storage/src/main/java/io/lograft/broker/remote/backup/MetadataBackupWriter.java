@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.backup;
 
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import java.io.ByteArrayInputStream;

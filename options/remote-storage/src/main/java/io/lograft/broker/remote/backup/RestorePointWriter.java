@@ -2,7 +2,6 @@ package io.lograft.broker.remote.backup;
 
 import static io.lograft.broker.concurrent.Task.await;
 
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.concurrent.TaskQueue;
@@ -15,6 +14,7 @@ import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.store.SpillBuffer;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;

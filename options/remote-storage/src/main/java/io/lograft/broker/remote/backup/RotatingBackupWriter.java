@@ -3,12 +3,12 @@ package io.lograft.broker.remote.backup;
 import static io.lograft.broker.concurrent.Task.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask.RunResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Deletion;
 import io.lograft.model.FutureErrors;

@@ -2,10 +2,10 @@ package io.lograft.broker.remote.backup;
 
 import static io.lograft.broker.concurrent.Task.await;
 
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Optional;

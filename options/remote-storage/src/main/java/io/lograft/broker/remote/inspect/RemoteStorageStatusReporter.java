@@ -1,14 +1,13 @@
 package io.lograft.broker.remote.inspect;
 
-import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.runtime.RemoteUploadStatus;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.RemoteStorageUse;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -43,18 +42,6 @@ public record RemoteStorageStatusReporter(
         ClusterBackupRuntime backups,
         LocalReplicaDescriber replicas,
         long deleteDelayMs) {
-    public static boolean isUsed(ClusterImage image) {
-        return image.topics().stream().anyMatch(topic -> usesStore(image, topic));
-    }
-
-    private static boolean usesStore(ClusterImage image, TopicImage topic) {
-        return isUploading(topic) || image.remote().logs(topic.id()).stream().anyMatch(RemoteLogRecord::hasManifest);
-    }
-
-    private static boolean isUploading(TopicImage topic) {
-        return TopicTieredStorageConfig.of(topic.configs()).mode() == TopicTieredStorageConfig.Mode.COPY;
-    }
-
     public BrokerStore broker() {
         BrokerStore.Builder broker =
                 BrokerStore.newBuilder().setBrokerId(self.value()).setUrl(url).setBehindMs(uploads.overdueMs());
@@ -80,7 +67,7 @@ public record RemoteStorageStatusReporter(
     public List<StoredPartition> partitions(ClusterImage image, String name, Map<PartitionId, RemoteUploadStatus> led) {
         List<StoredPartition> partitions = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
-            if ((name.isEmpty() || name.equals(topic.name())) && usesStore(image, topic)) {
+            if ((name.isEmpty() || name.equals(topic.name())) && RemoteStorageUse.usesStore(image, topic)) {
                 topic.partitions().forEach(partition -> partitions.add(partition(image, topic, partition, led)));
             }
         }
@@ -95,7 +82,7 @@ public record RemoteStorageStatusReporter(
                 .setTopic(topic.name())
                 .setPartition(id.partition())
                 .setLeader(partition.leader())
-                .setUploads(isUploading(topic))
+                .setUploads(RemoteStorageUse.isUploading(topic))
                 .setIsBackup(extent.isBackup())
                 .setRemoteStartOffset(extent.startOffset())
                 .setRemoteEndOffset(extent.endOffset())

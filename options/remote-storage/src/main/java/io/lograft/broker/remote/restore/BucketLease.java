@@ -2,8 +2,6 @@ package io.lograft.broker.remote.restore;
 
 import static io.lograft.broker.concurrent.Task.await;
 
-import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TaskQueue;
@@ -11,6 +9,8 @@ import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask;
+import io.lograft.broker.remote.task.ClusterTask.RunResult;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;

@@ -5,12 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;

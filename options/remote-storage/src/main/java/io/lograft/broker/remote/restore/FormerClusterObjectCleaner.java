@@ -3,8 +3,6 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.concurrent.Task.await;
 import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 
-import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.concurrent.DeletionGracePeriod;
 import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.UnreferencedKeyFinder;
@@ -15,6 +13,8 @@ import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask;
+import io.lograft.broker.remote.task.DeletionGracePeriod;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;

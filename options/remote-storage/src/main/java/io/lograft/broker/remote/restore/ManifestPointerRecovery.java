@@ -2,10 +2,10 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.TaskQueue;
-import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.service.RemoteStorageUse;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -35,15 +35,6 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
     /** The metadata version from which a backup can hold manifest pointers. */
     private static final int FIRST_VERSION_WITH_UPLOADS = 5;
 
-    /** Returns true if this metadata image shows that the cluster has used remote storage, or was about to. */
-    public static boolean isNeeded(ClusterImage old) {
-        return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
-                || old.hostedTopics().stream()
-                        .anyMatch(topic ->
-                                TopicTieredStorageConfig.of(topic.configs()).mode()
-                                        == TopicTieredStorageConfig.Mode.COPY);
-    }
-
     /** Blocks, and changes nothing in the store. Throws {@link RequestFailedException} if it cannot be read. */
     public static ManifestPointerRecovery of(ClusterImage old, RestoreBucketLister bucket) {
         try {
@@ -54,7 +45,7 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
     }
 
     private static ManifestPointerRecovery recover(ClusterImage old, RestoreBucketLister bucket) {
-        if (isNeeded(old) && !bucket.hasKeys(old.clusterId() + "/")) {
+        if (RemoteStorageUse.hasBegun(old) && !bucket.hasKeys(old.clusterId() + "/")) {
             throw RestoreFailures.failed(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
         }

@@ -4,13 +4,13 @@ import static io.lograft.broker.concurrent.Task.await;
 import static io.lograft.broker.remote.format.RemoteObjectDownloader.awaitUnlessLost;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.remote.task.ClusterTask;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Backoff;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package io.lograft.broker.remote.runtime;
 
 import static io.lograft.broker.concurrent.Task.await;
 
-import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.concurrent.DeletionGracePeriod;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTask;
+import io.lograft.broker.remote.task.DeletionGracePeriod;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;

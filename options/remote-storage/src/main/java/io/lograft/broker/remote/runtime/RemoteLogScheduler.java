@@ -1,6 +1,5 @@
 package io.lograft.broker.remote.runtime;
 
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.RemoteLogCore;
 import io.lograft.broker.remote.RemoteLogEffect;
@@ -8,6 +7,7 @@ import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;

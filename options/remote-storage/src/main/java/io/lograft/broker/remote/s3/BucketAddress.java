@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.s3;
 
-import io.lograft.broker.remote.store.CloudStoreSettingNames;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettingNames;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import java.net.URI;
 import java.util.Optional;
 

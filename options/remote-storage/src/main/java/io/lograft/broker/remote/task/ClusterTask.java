@@ -1,4 +1,4 @@
-package io.lograft.broker.cluster;
+package io.lograft.broker.remote.task;
 
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Backoff;

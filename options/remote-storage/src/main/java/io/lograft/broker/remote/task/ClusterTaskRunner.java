@@ -1,10 +1,10 @@
-package io.lograft.broker.cluster;
+package io.lograft.broker.remote.task;
 
-import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.remote.metrics.RemoteStorageMetric;
+import io.lograft.broker.remote.task.ClusterTask.RunResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class ClusterTaskRunner {
         ScheduledTask scheduled = new ScheduledTask(task);
         boolean isNew = tasks.putIfAbsent(task, scheduled) == null;
         Check.that(isNew, "the cluster task " + task.name() + " is started twice");
-        metrics.register(Metric.CLUSTER_TASK_LAG, task.name(), () -> lagMs(task) / 1_000.0);
+        metrics.register(RemoteStorageMetric.CLUSTER_TASK_LAG, task.name(), () -> lagMs(task) / 1_000.0);
         loop.scheduleEvery(task.schedule().tickMs(), scheduled::tick);
     }
 

@@ -1,4 +1,6 @@
-package io.lograft.broker.concurrent;
+package io.lograft.broker.remote.task;
+
+import io.lograft.broker.concurrent.Clock;
 
 /**
  * The waiting time before data is deleted permanently. A jump of the wall clock must not shorten the wait, even if the

@@ -1,4 +1,4 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.remote;
 
 import io.lograft.client.RestoreAdmin;
 import io.lograft.model.ShellCommand;

@@ -1,7 +1,10 @@
-package io.lograft.broker.dump;
+package io.lograft.broker.dump.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.dump.LogDump;
+import io.lograft.broker.dump.LogDumpFileNames;
+import io.lograft.broker.dump.LogDumpOptions;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.record.BatchHeader;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +42,7 @@ final class RemoteStorageObjectDumpTest {
     private long problems(boolean isVerifying) throws IOException {
         return LogDump.run(
                 new LogDumpOptions(directory.toString(), isVerifying, 0, Long.MAX_VALUE, false, false, false),
+                List.of(new RemoteStorageObjectDump.FileType()),
                 new PrintStream(shown, true, StandardCharsets.UTF_8));
     }
 

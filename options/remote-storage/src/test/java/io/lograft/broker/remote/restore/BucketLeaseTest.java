@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
 import io.lograft.broker.MetadataRecordFixture;
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;

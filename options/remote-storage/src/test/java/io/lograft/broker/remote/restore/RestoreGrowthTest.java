@@ -7,13 +7,13 @@ import static io.lograft.broker.remote.restore.RestoreRig.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.Founding;
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.TaskQueue;
 import io.lograft.broker.remote.OldTieredHistory;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.proto.v1.RestoreClusterRequest;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lograft.broker.remote.cloud.CloudCallLimits;
 import io.lograft.broker.remote.cloud.StubServer;
-import io.lograft.broker.remote.store.CloudStoreSettingNames;
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettingNames;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import java.io.IOException;

@@ -1,13 +1,13 @@
-package io.lograft.broker.cluster;
+package io.lograft.broker.remote.task;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ManualClock;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.remote.task.ClusterTask.RunResult;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;

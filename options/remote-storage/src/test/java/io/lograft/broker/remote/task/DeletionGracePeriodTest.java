@@ -1,7 +1,8 @@
-package io.lograft.broker.concurrent;
+package io.lograft.broker.remote.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.concurrent.Clock;
 import org.junit.jupiter.api.Test;
 
 final class DeletionGracePeriodTest implements Clock {

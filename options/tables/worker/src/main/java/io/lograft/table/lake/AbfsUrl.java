@@ -1,6 +1,6 @@
 package io.lograft.table.lake;
 
-import io.lograft.broker.remote.store.AzureLocation;
+import io.lograft.broker.remote.config.AzureLocation;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,9 +2,9 @@ package io.lograft.table.lake;
 
 import io.lograft.broker.remote.azure.AzureBlobStore;
 import io.lograft.broker.remote.cloud.CloudObjectStore;
+import io.lograft.broker.remote.config.AzureLocation;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.s3.S3Store;
-import io.lograft.broker.remote.store.AzureLocation;
-import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.Backoff;
 import java.io.IOException;

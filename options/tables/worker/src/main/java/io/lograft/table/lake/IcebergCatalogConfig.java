@@ -1,6 +1,6 @@
 package io.lograft.table.lake;
 
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.table.IcebergExportParameters.StoreAccess;
 import java.util.HashMap;

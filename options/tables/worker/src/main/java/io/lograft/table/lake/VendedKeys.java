@@ -1,7 +1,7 @@
 package io.lograft.table.lake;
 
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.s3.AwsKeys;
-import io.lograft.broker.remote.store.CloudStoreSettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

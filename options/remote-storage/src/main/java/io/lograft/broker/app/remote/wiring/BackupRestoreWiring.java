@@ -1,25 +1,23 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.remote.wiring;
 
 import io.grpc.BindableService;
 import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteStorageConfig;
-import io.lograft.broker.app.extension.SchemaBackups;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
-import io.lograft.broker.app.remote.RemoteStorageWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
+import io.lograft.broker.remote.metrics.RemoteStorageMetric;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
@@ -47,7 +45,7 @@ record BackupRestoreWiring(
         CoordinatorServices coordinators,
         RemoteStorageWiring remote,
         ThreadSource threads,
-        SchemaBackups schemas) {
+        SchemaRegistryBackupAdapter schemas) {
     private static final int BACKUP_THREADS = 2;
 
     /** Adds the services for backups and restores, and returns the backups. */
@@ -83,7 +81,7 @@ record BackupRestoreWiring(
                 backupIntervalMs());
         register(backups.points(), metrics);
         metrics.register(
-                Metric.REMOTE_BACKUP_LAG,
+                RemoteStorageMetric.BACKUP_LAG,
                 () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
             backups.start();
@@ -93,13 +91,13 @@ record BackupRestoreWiring(
     }
 
     private void register(RestorePointWriter points, BrokerMetrics metrics) {
-        metrics.register(Metric.RESTORE_POINT_AGE, () -> {
+        metrics.register(RemoteStorageMetric.RESTORE_POINT_AGE, () -> {
             long timeMs = points.status().timeMs();
             return timeMs == 0 ? 0 : Math.max(0, remote.loop().clock().wallMs() - timeMs) / 1_000.0;
         });
         for (RestorePointBlockedReason.Cause cause : RestorePointBlockedReason.Cause.values()) {
             metrics.register(
-                    Metric.RESTORE_POINT_DELAY,
+                    RemoteStorageMetric.RESTORE_POINT_DELAY,
                     cause.name().toLowerCase(Locale.ROOT),
                     () -> points.status().delayMsBy(cause) / 1_000.0);
         }

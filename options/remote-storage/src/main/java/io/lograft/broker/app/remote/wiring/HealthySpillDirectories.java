@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.remote.wiring;
 
 import io.lograft.broker.remote.store.SpillBuffer;
 import io.lograft.broker.service.LogDirectoryAdminOperations;

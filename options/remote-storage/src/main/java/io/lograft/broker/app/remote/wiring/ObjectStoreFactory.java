@@ -1,10 +1,10 @@
-package io.lograft.broker.app.remote;
+package io.lograft.broker.app.remote.wiring;
 
 import io.lograft.broker.app.config.RemoteStorageConfig;
 import io.lograft.broker.remote.azure.AzureBlobStore;
+import io.lograft.broker.remote.config.AzureLocation;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.s3.S3Store;
-import io.lograft.broker.remote.store.AzureLocation;
-import io.lograft.broker.remote.store.CloudStoreSettings;
 import io.lograft.broker.remote.store.DirectoryObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.UnconfiguredObjectStore;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.remote.wiring;
 
 import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
 import io.lograft.broker.group.GroupOffsetsPage;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app.remote;
+package io.lograft.broker.app.remote.wiring;
 
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.api.remote.RemoteStorageStatusCollector;
@@ -22,13 +22,13 @@ import java.util.function.Consumer;
  * Creates the gRPC service with which operators describe, probe and verify remote storage. The service has its own
  * threads, so it delays no upload or read.
  */
-public record RemoteStorageAdminWiring(
+record RemoteStorageAdminWiring(
         RemoteStorageWiring remote, BrokerSettings settings, BrokerReplicationStack member, ThreadSource threads) {
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;
 
     /** Creates the service, adds it to the broker, and returns it. */
-    public RemoteStorageServiceApi addTo(
+    RemoteStorageServiceApi addTo(
             BrokerLifecycle lifecycle,
             ClusterState state,
             LocalReplicaDescriber replicas,

@@ -1,13 +1,15 @@
-package io.lograft.broker.app.remote;
+package io.lograft.broker.app.remote.wiring;
 
+import io.lograft.broker.api.remote.RemoteStorageAccessRules;
+import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
-import io.lograft.broker.app.lifecycle.BrokerLifecycle;
+import io.lograft.broker.app.extension.BrokerCore;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Pacer;
@@ -15,6 +17,8 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.metrics.RemoteStorageMetric;
 import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.restore.StoreMarkerGuard;
@@ -26,6 +30,8 @@ import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.remote.task.ClusterTaskRunner;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.control.BrokerSettings;
@@ -68,8 +74,30 @@ public final class RemoteStorageWiring {
         }
     }
 
+    /** Adds the option to a broker, and fills the broker's hooks. Backups contain the registry {@code schemas}. */
+    public static void connect(BrokerCore core, SchemaRegistryStore schemas) {
+        GrpcServiceFactory.Parts parts = core.parts();
+        BrokerSettings settings = parts.settings().atStart();
+        RemoteStorageWiring remote =
+                new RemoteStorageWiring(parts.config(), settings, core.member(), core.threads(), core.metrics());
+        core.lifecycle().onStop(StopStage.RESOURCES, remote.store::close);
+        ClusterBackupRuntime backups = new BackupRestoreWiring(
+                        parts,
+                        core.partitions(),
+                        core.coordinators(),
+                        remote,
+                        core.threads(),
+                        new SchemaRegistryBackupAdapter(schemas))
+                .addTo(core.lifecycle(), core.metrics());
+        RemoteStorageServiceApi service = new RemoteStorageAdminWiring(remote, settings, core.member(), core.threads())
+                .addTo(core.lifecycle(), parts.state(), core.partitions().replicas(), backups, core.fatal());
+        RemoteStorageAccessRules.addTo(core.security().accessRules());
+        core.hooks().readTiersWith(remote.reads, remote.reads.times());
+        core.hooks().describeStoreWith(service::ownStore);
+    }
+
     /** Starts no thread but one loop until a topic uses the store. */
-    public RemoteStorageWiring(
+    private RemoteStorageWiring(
             BrokerConfig config,
             BrokerSettings settings,
             BrokerReplicationStack member,
@@ -134,7 +162,8 @@ public final class RemoteStorageWiring {
         register(metrics);
         registerMemory(metrics, memory.bytes(MemoryBudgetCategory.REMOTE_INDEXES));
         metrics.register(
-                Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());
+                RemoteStorageMetric.DELETED_TOPICS_WAITING,
+                () -> session.image().sealedTopicCount());
         logs.start(tasks);
         if (config.remote().url().isPresent()) {
             tasks.start(lease.renewal(uploads));
@@ -147,17 +176,17 @@ public final class RemoteStorageWiring {
     }
 
     private void register(BrokerMetrics metrics) {
-        metrics.register(Metric.REMOTE_UPLOAD_LAG, () -> logs.overdueMs() / MS_PER_SECOND);
-        metrics.register(Metric.REMOTE_STORED_BYTES, logs::sizeBytes);
-        metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
-        metrics.register(Metric.REMOTE_UPLOADED_BYTES, counts::uploadedBytes);
-        metrics.register(Metric.REMOTE_DOWNLOADED_BYTES, counts::downloadedBytes);
-        metrics.register(Metric.REMOTE_DOWNLOAD_THROTTLE, () -> downloadThrottle.totalDelayMs() / MS_PER_SECOND);
+        metrics.register(RemoteStorageMetric.UPLOAD_LAG, () -> logs.overdueMs() / MS_PER_SECOND);
+        metrics.register(RemoteStorageMetric.STORED_BYTES, logs::sizeBytes);
+        metrics.register(RemoteStorageMetric.CACHE_BYTES, reads::cachedBytes);
+        metrics.register(RemoteStorageMetric.UPLOADED_BYTES, counts::uploadedBytes);
+        metrics.register(RemoteStorageMetric.DOWNLOADED_BYTES, counts::downloadedBytes);
+        metrics.register(RemoteStorageMetric.DOWNLOAD_THROTTLE, () -> downloadThrottle.totalDelayMs() / MS_PER_SECOND);
         for (ThreadedAsyncObjectStore.Operation operation : ThreadedAsyncObjectStore.Operation.values()) {
             String label = operation.name().toLowerCase(Locale.ROOT);
-            metrics.register(Metric.REMOTE_REQUESTS, label, () -> counts.requests(operation));
-            metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
-            metrics.register(Metric.REMOTE_REQUEST_TIME, label, counts.times(operation));
+            metrics.register(RemoteStorageMetric.REQUESTS, label, () -> counts.requests(operation));
+            metrics.register(RemoteStorageMetric.FAILURES, label, () -> counts.failures(operation));
+            metrics.register(RemoteStorageMetric.REQUEST_TIME, label, counts.times(operation));
         }
     }
 
@@ -172,16 +201,16 @@ public final class RemoteStorageWiring {
                 () -> reads.cachedBytes() - indexBytes.getAsLong());
     }
 
-    public FailureTrackingObjectStore store() {
+    FailureTrackingObjectStore store() {
         return store;
     }
 
-    public RemoteLogScheduler logs() {
+    RemoteLogScheduler logs() {
         return logs;
     }
 
     /** Calls that run on these threads, and count in the metrics. */
-    public AsyncObjectStore callsOn(Executor threads) {
+    AsyncObjectStore callsOn(Executor threads) {
         return lease.guard(unguardedCallsOn(threads));
     }
 
@@ -193,19 +222,11 @@ public final class RemoteStorageWiring {
         return new ThreadedAsyncObjectStore(store, threads, counts);
     }
 
-    public EventLoop loop() {
+    EventLoop loop() {
         return loop;
     }
 
-    public ClusterTaskRunner tasks() {
+    ClusterTaskRunner tasks() {
         return tasks;
-    }
-
-    public RemoteLogReader reads() {
-        return reads;
-    }
-
-    public void addTo(BrokerLifecycle lifecycle) {
-        lifecycle.onStop(StopStage.RESOURCES, store::close);
     }
 }

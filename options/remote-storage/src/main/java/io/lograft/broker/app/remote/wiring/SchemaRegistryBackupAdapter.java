@@ -1,7 +1,6 @@
-package io.lograft.broker.app.schema.wiring;
+package io.lograft.broker.app.remote.wiring;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.app.extension.SchemaBackups;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
@@ -24,16 +23,16 @@ import java.util.function.Supplier;
 
 /**
  * Converts the content of the built-in schema registry into a backup for remote storage, and restores the registry from
- * such a backup. This adapter exists so that the remote storage module need not depend on the registry.
+ * such a backup.
  */
-public record SchemaRegistryBackupAdapter(SchemaRegistryStore store) implements SchemaBackups {
-    @Override
-    public SchemaBackupWriter<?> writer(BackupContext context, Executor reader) {
+public record SchemaRegistryBackupAdapter(SchemaRegistryStore store) {
+    /** Creates the task that saves the registry. Its reads block a thread of {@code reader}. */
+    SchemaBackupWriter<?> writer(BackupContext context, Executor reader) {
         return series(context, store::image, () -> CompletableFuture.supplyAsync(store::current, reader));
     }
 
-    @Override
-    public void restore(SchemaRegistryBackupFile saved, int jumpCount, long wallMs) {
+    /** Stores the saved schemas, and lets the ids jump. Blocks, and throws {@link RequestFailedException}. */
+    void restore(SchemaRegistryBackupFile saved, int jumpCount, long wallMs) {
         restore(saved, jumpCount, wallMs, store::change);
     }
 

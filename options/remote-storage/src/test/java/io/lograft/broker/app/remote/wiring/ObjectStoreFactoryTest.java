@@ -1,9 +1,9 @@
-package io.lograft.broker.app.remote;
+package io.lograft.broker.app.remote.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.remote.store.CloudStoreSettings;
+import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.broker.remote.store.DirectoryObjectStore;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app;
+package io.lograft.broker.app.remote.wiring;
 
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static java.util.concurrent.CompletableFuture.completedFuture;

@@ -153,7 +153,6 @@ public final class SchemaRegistryWiring {
         hooks.encodeRestRecordsWith(new RegistryRestSchemaEncoders(reads));
         hooks.decodeConsoleRecordsWith(consoleDecoders());
         hooks.skipLostSchemaIdsWith(ledLog::skipIdsOfDamagedRecords);
-        hooks.backUpSchemasWith(new SchemaRegistryBackupAdapter(store));
         hooks.addListener(endpoint::describe);
     }
 

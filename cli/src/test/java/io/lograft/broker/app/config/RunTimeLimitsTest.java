@@ -6,7 +6,7 @@ import io.lograft.broker.Founding;
 import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
-import io.lograft.broker.app.remote.RemoteStorageWiring;
+import io.lograft.broker.app.remote.wiring.RemoteStorageWiring;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.cluster.MetadataImageListener;

@@ -1,0 +1,52 @@
+package io.lograft.options.remote;
+
+import io.lograft.broker.app.extension.BrokerCore;
+import io.lograft.broker.app.remote.wiring.RemoteStorageWiring;
+import io.lograft.broker.console.ConsoleApiRoutes;
+import io.lograft.broker.console.remote.ConsoleRemoteStorageRoutes;
+import io.lograft.broker.dump.remote.RemoteStorageObjectDump;
+import io.lograft.broker.metrics.MetricDefinition;
+import io.lograft.broker.remote.metrics.RemoteStorageMetric;
+import io.lograft.cli.CliExtension;
+import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.remote.BucketUploadFinder;
+import io.lograft.cli.remote.RemoteStorageCommand;
+import io.lograft.cli.remote.RestoreCommands;
+import io.lograft.options.schemas.SchemaExtension;
+import java.util.List;
+
+/** The option for remote storage: tiers, backups and restores, with their console routes and commands. */
+public final class RemoteStorageExtension implements CliExtension {
+    private final SchemaExtension schemas;
+
+    /** Backups contain the registry of {@code schemas}, which must come first in the list. */
+    public RemoteStorageExtension(SchemaExtension schemas) {
+        this.schemas = schemas;
+    }
+
+    @Override
+    public void addTo(BrokerCore core) {
+        RemoteStorageWiring.connect(core, schemas.store());
+    }
+
+    @Override
+    public void addConsoleRoutes(ConsoleApiRoutes routes) {
+        ConsoleRemoteStorageRoutes.addTo(routes);
+    }
+
+    @Override
+    public List<MetricDefinition> metrics() {
+        return List.of(RemoteStorageMetric.values());
+    }
+
+    @Override
+    public void addCommands(CommandCatalog commands) {
+        commands.addBefore("partition", "storage", RemoteStorageCommand::new);
+        commands.addSubcommandBefore("topic", "delete-records", RestoreCommands.RestoreTopic::new);
+        commands.addSubcommandBefore("topic", "delete-records", RestoreCommands.PurgeTopic::new);
+        commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.BackUpCluster::new);
+        commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.RestoreCluster::new);
+        commands.findLaterUploadsWith(new BucketUploadFinder());
+        commands.addDumpedType(new RemoteStorageObjectDump.FileType());
+    }
+}
