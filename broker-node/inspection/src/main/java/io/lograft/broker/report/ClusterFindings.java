@@ -61,7 +61,6 @@ public final class ClusterFindings {
         all.addAll(new ObservationFindings(options).of(health.observations(), snapshot.now()));
         all.addAll(OperatorWaitFindings.of(health.observations()));
         options.forEach(option -> all.addAll(option.ofCluster(health, snapshot.now())));
-        all.addAll(RemoteStorageFindings.ofCluster(health.storage(), snapshot.now()));
         all.addAll(snapshot.causes());
         snapshot.balance().map(BalanceFindings::of).ifPresent(all::addAll);
         all.addAll(ClusterHealthDescriber.neverMatching(snapshot.acls()));

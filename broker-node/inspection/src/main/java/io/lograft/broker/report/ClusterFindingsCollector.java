@@ -54,9 +54,6 @@ public record ClusterFindingsCollector(Admin admin, List<FindingRules> options) 
     private List<Finding> causesIn(TopicDescription topic) {
         List<Finding> causes = new ArrayList<>();
         options.forEach(option -> causes.addAll(option.causesIn(topic, admin)));
-        if (RemoteStorageFindings.usesStore(topic)) {
-            causes.addAll(RemoteStorageFindings.ofPartitions(admin.storage().status(topic.name())));
-        }
         return causes;
     }
 

@@ -198,7 +198,7 @@ public final class ClusterHealthDescriber {
     }
 
     /** Such as "broker 2" and "brokers 2, 3 and 5". */
-    static String brokers(List<Integer> ids) {
+    public static String brokers(List<Integer> ids) {
         int last = ids.size() - 1;
         return last == 0
                 ? "broker " + ids.get(0)

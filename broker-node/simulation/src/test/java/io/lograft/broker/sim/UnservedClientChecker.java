@@ -7,6 +7,7 @@ import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.broker.report.TopicImageDescriber;
 import io.lograft.broker.report.mirror.MirrorFindingRules;
+import io.lograft.broker.report.remote.RemoteStorageFindingRules;
 import io.lograft.broker.report.schema.SchemaFindingRules;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.sim.world.Invariant;
@@ -145,7 +146,7 @@ public final class UnservedClientChecker {
                         image.topics().stream()
                                 .map(TopicImageDescriber::describe)
                                 .toList()),
-                List.of(new SchemaFindingRules(), new MirrorFindingRules()));
+                List.of(new SchemaFindingRules(), new MirrorFindingRules(), new RemoteStorageFindingRules()));
     }
 
     private static BrokerHealthObserver observer(SimProcess process) {

@@ -1,7 +1,7 @@
 package io.lograft.cli.remote;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.RemoteStorageFindings;
+import io.lograft.broker.report.remote.RemoteStorageFindings;
 import io.lograft.broker.report.remote.RemoteStorageJson;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;

@@ -1,6 +1,6 @@
 package io.lograft.cli.remote;
 
-import io.lograft.broker.report.RemoteStorageFindings;
+import io.lograft.broker.report.remote.RemoteStorageFindings;
 import io.lograft.cli.TextTable;
 import io.lograft.client.StorageStatus;
 import io.lograft.model.Amount;

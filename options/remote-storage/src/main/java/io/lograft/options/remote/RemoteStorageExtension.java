@@ -7,6 +7,8 @@ import io.lograft.broker.console.remote.ConsoleRemoteStorageRoutes;
 import io.lograft.broker.dump.remote.RemoteStorageObjectDump;
 import io.lograft.broker.metrics.MetricDefinition;
 import io.lograft.broker.remote.metrics.RemoteStorageMetric;
+import io.lograft.broker.report.FindingRules;
+import io.lograft.broker.report.remote.RemoteStorageFindingRules;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
 import io.lograft.cli.remote.BucketUploadFinder;
@@ -37,6 +39,11 @@ public final class RemoteStorageExtension implements CliExtension {
     @Override
     public List<MetricDefinition> metrics() {
         return List.of(RemoteStorageMetric.values());
+    }
+
+    @Override
+    public List<FindingRules> findingRules() {
+        return List.of(new RemoteStorageFindingRules());
     }
 
     @Override

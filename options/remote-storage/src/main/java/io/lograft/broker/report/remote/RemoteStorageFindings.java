@@ -1,5 +1,7 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.remote;
 
+import io.lograft.broker.report.ClusterHealthDescriber;
+import io.lograft.broker.report.Finding;
 import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
@@ -68,7 +70,7 @@ public final class RemoteStorageFindings {
     }
 
     /** Returns whether the topic has remote storage enabled, or has already uploaded records. */
-    public static boolean usesStore(TopicDescription topic) {
+    static boolean usesStore(TopicDescription topic) {
         return RemoteStorageSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
                 || topic.partitions().stream()
                         .anyMatch(partition -> partition

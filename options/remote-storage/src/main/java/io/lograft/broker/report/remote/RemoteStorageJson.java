@@ -1,7 +1,6 @@
 package io.lograft.broker.report.remote;
 
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.RemoteStorageFindings;
 import io.lograft.broker.report.SentinelOptionals;
 import io.lograft.client.StorageCheck;
 import io.lograft.client.StorageStatus;

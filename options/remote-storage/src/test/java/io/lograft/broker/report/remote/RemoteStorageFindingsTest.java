@@ -1,7 +1,8 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.report.Finding;
 import io.lograft.client.StorageStatus;
 import java.time.Duration;
 import java.time.Instant;
