@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,15 +38,7 @@ final class BrokerWithoutOptionsTest {
     @Timeout(120)
     void itStoresRecordsAndRefusesThoseThatItCannotValidate() throws IOException, ConfigException {
         String grpc = "127.0.0.1:" + FreePorts.one();
-        LoadedBrokerConfig config = ConfigLoader.read(
-                Optional.empty(),
-                Map.of(),
-                List.of(
-                        "listeners=grpc://" + grpc + ",raft://127.0.0.1:" + FreePorts.one() + ",http://127.0.0.1:"
-                                + FreePorts.one(),
-                        "log.dirs=" + directory.resolve("log"),
-                        "metadata.dir=" + directory.resolve("metadata")));
-        new BrokerDirectoryLayout(config.config()).prepare();
+        LoadedBrokerConfig config = configure(grpc);
         List<Throwable> fatal = new CopyOnWriteArrayList<>();
 
         try (var _ = BrokerNode.start(config, List.of(), fatal::add);
@@ -66,5 +59,27 @@ final class BrokerWithoutOptionsTest {
                     .hasMessageContaining("this broker has no schema registry");
         }
         assertThat(fatal).isEmpty();
+    }
+
+    @Test
+    void itDoesNotStartWithAStoreThatItCannotUse() throws IOException, ConfigException {
+        LoadedBrokerConfig config =
+                configure("127.0.0.1:" + FreePorts.one(), "remote.storage.url=file://" + directory.resolve("store"));
+        List<Throwable> fatal = new CopyOnWriteArrayList<>();
+
+        assertThatThrownBy(() -> BrokerNode.start(config, List.of(), fatal::add))
+                .hasMessageContaining("this broker has no option for remote storage");
+        assertThat(fatal).isEmpty();
+    }
+
+    private LoadedBrokerConfig configure(String grpc, String... more) throws IOException, ConfigException {
+        List<String> settings = new ArrayList<>(List.of(more));
+        settings.add("listeners=grpc://" + grpc + ",raft://127.0.0.1:" + FreePorts.one() + ",http://127.0.0.1:"
+                + FreePorts.one());
+        settings.add("log.dirs=" + directory.resolve("log"));
+        settings.add("metadata.dir=" + directory.resolve("metadata"));
+        LoadedBrokerConfig config = ConfigLoader.read(Optional.empty(), Map.of(), settings);
+        new BrokerDirectoryLayout(config.config()).prepare();
+        return config;
     }
 }
