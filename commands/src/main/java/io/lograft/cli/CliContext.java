@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.app.extension.BrokerExtension;
 import io.lograft.broker.report.FindingRules;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
@@ -52,7 +51,9 @@ public record CliContext(
 
     /** Returns the rules with which the options add their findings. */
     public List<FindingRules> findingRules() {
-        return BrokerExtension.findingRulesOf(catalog.extensions());
+        return catalog.extensions().stream()
+                .flatMap(option -> option.findingRules().stream())
+                .toList();
     }
 
     /** Returns the bootstrap brokers, as {@code HOST:PORT,…}. */
