@@ -382,6 +382,12 @@
         <tests.quick>false</tests.quick>
       </properties>
     </profile>
+    <!-- -Doption=schemas runs only the unit tests of that option, whose pom turns them on again. -->
+    <profile>
+      <id>one-option</id>
+      <activation><property><name>option</name></property></activation>
+      <properties><skipUnitTests>true</skipUnitTests></properties>
+    </profile>
     <!-- -Dtests.all=true adds the long tests, and gives all tests their full size. -->
     <profile>
       <id>long-tests</id>

@@ -32,5 +32,10 @@
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>this-option</id>
+      <activation><property><name>option</name><value>mirrors</value></property></activation>
+      <properties><skipUnitTests>false</skipUnitTests></properties>
+    </profile>
   </profiles>
 </project>

@@ -29,5 +29,10 @@
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>this-option</id>
+      <activation><property><name>option</name><value>schemas</value></property></activation>
+      <properties><skipUnitTests>false</skipUnitTests></properties>
+    </profile>
   </profiles>
 </project>

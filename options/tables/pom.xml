@@ -15,4 +15,12 @@
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>this-option</id>
+      <activation><property><name>option</name><value>tables</value></property></activation>
+      <properties><skipUnitTests>false</skipUnitTests></properties>
+    </profile>
+  </profiles>
 </project>

@@ -134,5 +134,10 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>this-option</id>
+      <activation><property><name>option</name><value>tables</value></property></activation>
+      <properties><skipUnitTests>false</skipUnitTests></properties>
+    </profile>
   </profiles>
 </project>
