@@ -51,7 +51,7 @@ class EscapingPrintStreamTest {
     void errorsAreEscapedToo() {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
-        Main.run(
+        CoreCommandLine.run(
                 new String[] {"topic", "\033[2J"},
                 Map.of(),
                 printed,

@@ -210,7 +210,7 @@ class SavedFilesTest {
     private int run(String... args) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 args,
                 Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
                 outBytes,

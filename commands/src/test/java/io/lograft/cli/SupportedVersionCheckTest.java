@@ -27,7 +27,7 @@ final class SupportedVersionCheckTest {
             cluster.metadataVersion = MetadataVersion.OLDEST_SERVED - 1;
             ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-            int status = Main.run(
+            int status = CoreCommandLine.run(
                     command.split(" "),
                     Map.of("LOGRAFT_BOOTSTRAP", cluster.bootstrap()),
                     OutputStream.nullOutputStream(),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.model.TopicPartition;
 import java.io.ByteArrayInputStream;
@@ -440,7 +440,7 @@ class ClusterCommandsTest {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
         List<String> all = new ArrayList<>(List.of(args));
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 all.toArray(String[]::new),
                 Map.of("LOGRAFT_BOOTSTRAP", bootstrap),
                 new PrintStream(outBytes, false, StandardCharsets.UTF_8),

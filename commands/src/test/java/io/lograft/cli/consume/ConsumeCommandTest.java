@@ -2,7 +2,7 @@ package io.lograft.cli.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -53,7 +53,7 @@ class ConsumeCommandTest {
         private volatile int status = -1;
 
         Running(String... args) {
-            thread = new Thread(() -> status = Main.run(
+            thread = new Thread(() -> status = CoreCommandLine.run(
                     args,
                     Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
                     new PrintStream(out, false, StandardCharsets.UTF_8),
@@ -164,7 +164,7 @@ class ConsumeCommandTest {
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 new String[] {"consume", "orders", "--group", "g", "--from-beginning", "--until-end"},
                 Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
                 full,

@@ -3,7 +3,7 @@ package io.lograft.cli.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.text.JsonTrees;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.FakeGroupAdmin;
 import io.lograft.model.TopicPartition;
@@ -47,7 +47,7 @@ class TopCommandTest {
             };
             ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-            int status = Main.run(
+            int status = CoreCommandLine.run(
                     new String[] {"cluster", "top", "-o", "json"},
                     Map.of("LOGRAFT_BOOTSTRAP", cluster.bootstrap()),
                     readerOfTwo,

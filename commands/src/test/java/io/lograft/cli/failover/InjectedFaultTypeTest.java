@@ -2,7 +2,7 @@ package io.lograft.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ class InjectedFaultTypeTest {
     private static String run(String... args) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
-        int status = Main.run(args, Map.of(), out, new PrintStream(err, true, StandardCharsets.UTF_8));
+        int status = CoreCommandLine.run(args, Map.of(), out, new PrintStream(err, true, StandardCharsets.UTF_8));
         return status + " " + err.toString(StandardCharsets.UTF_8);
     }
 }

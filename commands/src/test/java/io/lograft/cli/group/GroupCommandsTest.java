@@ -2,7 +2,7 @@ package io.lograft.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.cli.PastedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -373,7 +373,7 @@ class GroupCommandsTest {
     private int run(String... args) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 args,
                 Map.of("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
                 new PrintStream(outBytes, false, StandardCharsets.UTF_8),

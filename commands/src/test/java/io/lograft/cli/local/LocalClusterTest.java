@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.cli.Deadline;
-import io.lograft.cli.Main;
 import io.lograft.cli.broker.BrokerLauncher;
 import io.lograft.cli.local.LocalCluster.BrokerState;
 import io.lograft.cli.local.LocalCluster.BrokerStatus;
@@ -240,7 +240,9 @@ class LocalClusterTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
         String[] arguments = {"local", "start", "-n", "2", "--dir", directory.toString(), "--port", "" + port};
-        assertThat(Main.run(arguments, Map.of(), out, print)).as("%s", out).isZero();
+        assertThat(CoreCommandLine.run(arguments, Map.of(), out, print))
+                .as("%s", out)
+                .isZero();
         return out.toString(StandardCharsets.UTF_8);
     }
 

@@ -3,7 +3,7 @@ package io.lograft.cli.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.dump.SampleDirectory;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class LogDumpCommandTest {
             }
         };
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 new String[] {"log", "dump", root.toString()},
                 Map.of(),
                 full,
@@ -95,7 +95,7 @@ final class LogDumpCommandTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words =
                 Stream.concat(Stream.of("log", "dump"), Stream.of(arguments)).toArray(String[]::new);
-        int status = Main.run(words, Map.of(), out, new PrintStream(err, true, StandardCharsets.UTF_8));
+        int status = CoreCommandLine.run(words, Map.of(), out, new PrintStream(err, true, StandardCharsets.UTF_8));
         return new Outcome(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 }

@@ -3,7 +3,7 @@ package io.lograft.cli.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.dump.SampleDirectory;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -85,7 +85,7 @@ final class LogRepairCommandTest {
 
     private static String run(int status, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int actual = Main.run(arguments, Map.of(), out, new PrintStream(out, true, StandardCharsets.UTF_8));
+        int actual = CoreCommandLine.run(arguments, Map.of(), out, new PrintStream(out, true, StandardCharsets.UTF_8));
         String printed = out.toString(StandardCharsets.UTF_8);
         assertThat(actual).as(printed).isEqualTo(status);
         return printed;

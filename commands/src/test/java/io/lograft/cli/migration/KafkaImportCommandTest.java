@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.journal.JournalId;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader.Commit;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
@@ -298,7 +298,7 @@ class KafkaImportCommandTest {
         words.addAll(List.of(options));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(bytes, true, UTF_8);
-        int status = Main.run(words.toArray(String[]::new), Map.of(), stream, stream);
+        int status = CoreCommandLine.run(words.toArray(String[]::new), Map.of(), stream, stream);
         printed = bytes.toString(UTF_8);
         return status;
     }

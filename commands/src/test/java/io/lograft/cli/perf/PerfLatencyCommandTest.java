@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.text.JsonTrees;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
@@ -192,7 +192,7 @@ class PerfLatencyCommandTest {
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
         List<String> all = new ArrayList<>(List.of("perf", "latency", topic));
         all.addAll(List.of(options));
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 all.toArray(String[]::new),
                 Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
                 new PrintStream(outBytes, false, StandardCharsets.UTF_8),

@@ -2,8 +2,8 @@ package io.lograft.cli.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.cli.LineReader;
-import io.lograft.cli.Main;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -246,7 +246,7 @@ class ProduceCommandTest {
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        "io.lograft.cli.Main",
+                        CoreCommandLine.class.getName(),
                         "--bootstrap",
                         fake.bootstrap(),
                         "produce",
@@ -347,7 +347,7 @@ class ProduceCommandTest {
     private int run(String... args) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 args,
                 Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
                 outBytes,

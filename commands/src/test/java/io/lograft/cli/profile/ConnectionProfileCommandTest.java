@@ -3,7 +3,7 @@ package io.lograft.cli.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.fake.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -218,7 +218,8 @@ class ConnectionProfileCommandTest {
     private int run(String... words) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        int status = Main.run(words, environment, outBytes, new PrintStream(errBytes, true, StandardCharsets.UTF_8));
+        int status = CoreCommandLine.run(
+                words, environment, outBytes, new PrintStream(errBytes, true, StandardCharsets.UTF_8));
         out = outBytes.toString(StandardCharsets.UTF_8);
         err = errBytes.toString(StandardCharsets.UTF_8);
         return status;

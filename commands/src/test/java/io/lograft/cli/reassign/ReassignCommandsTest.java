@@ -2,7 +2,7 @@ package io.lograft.cli.reassign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.FakeReplicas;
 import io.lograft.proto.v1.ReassignPartitionsRequest;
@@ -383,7 +383,7 @@ class ReassignCommandsTest {
     private int run(String... args) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        int status = Main.run(
+        int status = CoreCommandLine.run(
                 args,
                 Map.of("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
                 new PrintStream(outBytes, false, StandardCharsets.UTF_8),

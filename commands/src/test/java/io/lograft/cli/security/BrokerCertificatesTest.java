@@ -10,7 +10,7 @@ import io.lograft.broker.access.login.CertificateAuthenticator;
 import io.lograft.broker.access.login.CertificateSubjectMapper;
 import io.lograft.broker.host.MetadataCopyFile;
 import io.lograft.broker.kafka.security.SslPrincipalRules;
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.command.MetadataRecord;
@@ -115,7 +115,8 @@ class BrokerCertificatesTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
 
-        int status = Main.run(new String[] {"broker", "check-upgrade", "-c", config.toString()}, Map.of(), out, out);
+        int status = CoreCommandLine.run(
+                new String[] {"broker", "check-upgrade", "-c", config.toString()}, Map.of(), out, out);
 
         assertThat(status).isEqualTo(printed.size() == 0 ? 0 : 1);
         return printed.toString(StandardCharsets.UTF_8);

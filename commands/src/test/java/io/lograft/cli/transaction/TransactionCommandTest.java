@@ -2,7 +2,7 @@ package io.lograft.cli.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.Main;
+import io.lograft.cli.CoreCommandLine;
 import io.lograft.client.fake.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -27,7 +27,7 @@ class TransactionCommandTest {
     /** Both outputs. */
     private String run(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Main.run(
+        CoreCommandLine.run(
                 line.split(" ", -1),
                 Map.of("LOGRAFT_BOOTSTRAP", cluster.bootstrap()),
                 out,

@@ -1,20 +1,24 @@
-package io.lograft.cli.consume;
+package io.lograft.cli.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.lograft.cli.Main;
+import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.RootCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.fake.FakeCluster;
+import io.lograft.options.schemas.SchemaExtension;
 import io.lograft.testing.LoadBalancedServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -88,11 +92,12 @@ final class ConsumeDecodeTest {
     }
 
     private int consume(String... options) {
-        return Main.run(
+        return RootCommand.run(
+                CommandCatalog.of(List.of(new SchemaExtension())),
                 Stream.concat(Stream.of("consume", "orders", "--until-end"), Stream.of(options))
                         .toArray(String[]::new),
                 Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
+                CommandOutputStream.to(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
     }
 

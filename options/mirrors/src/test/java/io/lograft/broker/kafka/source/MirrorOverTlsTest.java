@@ -1,10 +1,10 @@
-package io.lograft.cli.security;
+package io.lograft.broker.kafka.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.app.mirror.wiring.MirrorClientConfigReader;
-import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;

@@ -1,4 +1,4 @@
-package io.lograft.cli.security;
+package io.lograft.broker.app.schema.external;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
-import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.schema.ExternalSchemaRegistry;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
