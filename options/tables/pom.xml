@@ -14,6 +14,8 @@
   <!-- Brokers and all commands get these. So Iceberg and its libraries belong in the module "worker". -->
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <!-- "table run" finds its schema registry as "consume" does. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
   </dependencies>
 
   <profiles>

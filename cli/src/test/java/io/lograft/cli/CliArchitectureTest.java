@@ -110,6 +110,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli",
                     "io.lograft.cli.table",
+                    "io.lograft.cli.schema",
                     REPORT,
                     TEXT,
                     "io.lograft.client",

@@ -5,6 +5,7 @@ import io.lograft.cli.broker.LaterUploadFinder;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
 import io.lograft.cli.consume.ConsumeCommand;
+import io.lograft.cli.consume.ConsumeDecodingOptions;
 import io.lograft.cli.diagnostics.ClientConnectionsCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
@@ -15,6 +16,7 @@ import io.lograft.cli.metadata.MetadataQuorumCommand;
 import io.lograft.cli.migration.KafkaMigrationCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.produce.ProduceCommand;
+import io.lograft.cli.produce.ProduceEncodingOptions;
 import io.lograft.cli.profile.ConnectionProfileCommand;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
@@ -42,14 +44,13 @@ public final class CommandCatalog {
     private final List<CliExtension> extensions;
     private final Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
     private final List<DumpedFileType> dumpedTypes = new ArrayList<>();
-    private RecordCodecs codecs = RecordCodecs.MISSING;
     private LaterUploadFinder laterUploads = LaterUploadFinder.MISSING;
 
     private CommandCatalog(List<CliExtension> extensions) {
         this.extensions = extensions;
         nouns.put("topic", TopicCommand::new);
-        nouns.put("produce", ProduceCommand::new);
-        nouns.put("consume", ConsumeCommand::new);
+        nouns.put("produce", () -> new ProduceCommand(new ProduceEncodingOptions.None()));
+        nouns.put("consume", () -> new ConsumeCommand(new ConsumeDecodingOptions.None()));
         nouns.put("group", GroupCommand::new);
         nouns.put("queue", QueueCommands::new);
         nouns.put("client", ClientConnectionsCommand::new);
@@ -126,12 +127,14 @@ public final class CommandCatalog {
         return extensions;
     }
 
-    public RecordCodecs codecs() {
-        return codecs;
+    /** Gives {@code produce} these flags. */
+    public void encodeRecordsWith(Supplier<ProduceEncodingOptions> flags) {
+        nouns.put("produce", () -> new ProduceCommand(flags.get()));
     }
 
-    public void convertRecordsWith(RecordCodecs converters) {
-        codecs = converters;
+    /** Gives {@code consume} these flags. */
+    public void decodeRecordsWith(Supplier<ConsumeDecodingOptions> flags) {
+        nouns.put("consume", () -> new ConsumeCommand(flags.get()));
     }
 
     /** Used by {@code metadata restore} and {@code metadata recover}. */

@@ -114,10 +114,14 @@ public final class ConsumeCommand extends ConnectedCommand {
     private String format;
 
     @Mixin
-    private ConsumeSchemaDecodeOptions decode;
+    private final ConsumeDecodingOptions decode;
 
     @Mixin
     private StartTimeoutOption startTimeout;
+
+    public ConsumeCommand(ConsumeDecodingOptions decode) {
+        this.decode = decode;
+    }
 
     /** The mutually exclusive options that select the start offset. */
     static final class Start {
@@ -178,7 +182,9 @@ public final class ConsumeCommand extends ConnectedCommand {
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
-        ConsumeOutputDecoder decoding = startup.call(() -> decode.decoding(context, cluster));
+        ConsumeOutputDecoder decoding = startup.call(() -> decode.decoder(context, cluster))
+                .map(decoder -> ConsumeOutputDecoder.by(decoder, context.err()))
+                .orElseGet(ConsumeOutputDecoder::none);
         try (RecordPrinter printer = new RecordPrinter(
                 context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
             if (group == null) {

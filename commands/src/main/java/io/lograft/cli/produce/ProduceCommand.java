@@ -117,7 +117,7 @@ public final class ProduceCommand extends ConnectedCommand {
     private int deliveryTimeoutSeconds;
 
     @Mixin
-    private ProduceSchemaOptions encode;
+    private final ProduceEncodingOptions encode;
 
     @Mixin
     private StartTimeoutOption startTimeout;
@@ -136,6 +136,10 @@ public final class ProduceCommand extends ConnectedCommand {
         }
     }
 
+    public ProduceCommand(ProduceEncodingOptions encode) {
+        this.encode = encode;
+    }
+
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         ProduceLineParser records = new ProduceLineParser(topic, lineOptions());
@@ -149,8 +153,7 @@ public final class ProduceCommand extends ConnectedCommand {
         if (delay != null) {
             start.run(() -> ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err()));
         }
-        UnaryOperator<ProducerRecord> encoding =
-                start.call(() -> encode.encoding(context.catalog().codecs(), cluster));
+        UnaryOperator<ProducerRecord> encoding = start.call(() -> encode.encoding(cluster));
         StoppableInputStream stdin = new StoppableInputStream(System.in);
         ProduceInput lines = input == ProduceLineParser.Form.JSON
                 ? new JsonProduceInput(stdin, stdin::isStopped)

@@ -11,8 +11,9 @@ import io.lograft.broker.schema.SchemaMetric;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
+import io.lograft.cli.schema.ConsumeSchemaDecodeOptions;
+import io.lograft.cli.schema.ProduceSchemaOptions;
 import io.lograft.cli.schema.SchemaCommand;
-import io.lograft.cli.schema.SchemaRecordCodecs;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +51,7 @@ public final class SchemaExtension implements CliExtension {
     @Override
     public void addCommands(CommandCatalog commands) {
         commands.addBefore("client", "schema", SchemaCommand::new);
-        commands.convertRecordsWith(new SchemaRecordCodecs());
+        commands.encodeRecordsWith(ProduceSchemaOptions::new);
+        commands.decodeRecordsWith(ConsumeSchemaDecodeOptions::new);
     }
 }

@@ -2,7 +2,7 @@ package io.lograft.cli.table;
 
 import io.lograft.broker.remote.config.CloudStoreSettings;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CliSchemaRegistryLocator;
+import io.lograft.cli.schema.CliSchemaRegistryLocator;
 import io.lograft.model.ReplacedNames;
 import java.nio.file.Path;
 import java.time.Duration;

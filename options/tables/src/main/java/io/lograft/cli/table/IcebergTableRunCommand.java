@@ -1,9 +1,9 @@
 package io.lograft.cli.table;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.StartTimeoutOption;
+import io.lograft.cli.schema.CliSchemaRegistryLocator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

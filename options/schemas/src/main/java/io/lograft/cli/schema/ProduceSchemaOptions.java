@@ -1,22 +1,30 @@
-package io.lograft.cli.produce;
+package io.lograft.cli.schema;
 
+import io.lograft.broker.schema.SchemaRecordEncoder;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.RecordCodecs;
+import io.lograft.cli.produce.ProduceEncodingOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SchemaVersion;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /**
  * The options of the {@code produce} command for serializing JSON input with a schema from the cluster's schema
  * registry.
  */
-final class ProduceSchemaOptions {
+public final class ProduceSchemaOptions implements ProduceEncodingOptions {
+    private static final Pattern NUMBERED = Pattern.compile("(.+)@([0-9]{1,9})");
+
     @Option(
             names = "--schema",
             paramLabel = "SUBJECT[@VERSION]",
@@ -33,28 +41,25 @@ final class ProduceSchemaOptions {
             description = "The full name of the values' Protobuf message. Default: the first one of the schema.")
     private String messageType = "";
 
-    /**
-     * Returns a function that encodes a record, and throws IllegalArgumentException if it does not match the schema.
-     * Null keys and values stay null.
-     */
-    UnaryOperator<ProducerRecord> encoding(RecordCodecs codecs, Lograft cluster) {
+    /** Null keys and values stay null. */
+    @Override
+    public UnaryOperator<ProducerRecord> encoding(Lograft cluster) {
         if (ofValues == null && !messageType.isEmpty()) {
             throw new CliFailure(CliFailure.USAGE, "--message-type is only used with --schema");
         }
         if (ofKeys == null && ofValues == null) {
             return UnaryOperator.identity();
         }
-        UnaryOperator<byte[]> keys = encoding(codecs, cluster, "key", ofKeys, "");
-        UnaryOperator<byte[]> values = encoding(codecs, cluster, "value", ofValues, messageType);
+        UnaryOperator<byte[]> keys = encoding(cluster, "key", ofKeys, "");
+        UnaryOperator<byte[]> values = encoding(cluster, "value", ofValues, messageType);
         return plain -> withContent(plain, keys.apply(plain.key()), values.apply(plain.value()));
     }
 
-    private static UnaryOperator<byte[]> encoding(
-            RecordCodecs codecs, Lograft cluster, String part, String schema, String typeName) {
+    private static UnaryOperator<byte[]> encoding(Lograft cluster, String part, String schema, String typeName) {
         if (schema == null) {
             return UnaryOperator.identity();
         }
-        RecordCodecs.Encoder encoder = codecs.encoder(cluster, schema, typeName);
+        SchemaRecordEncoder encoder = encoder(cluster.admin().schemas(), schema, typeName);
         return json -> {
             try {
                 return json == null
@@ -69,6 +74,18 @@ final class ProduceSchemaOptions {
                 throw new IllegalArgumentException("its " + part + " " + misfit.getMessage(), misfit);
             }
         };
+    }
+
+    private static SchemaRecordEncoder encoder(SchemaAdmin schemas, String schema, String typeName) {
+        Matcher numbered = NUMBERED.matcher(schema);
+        SchemaVersion version = numbered.matches()
+                ? schemas.version(numbered.group(1), Integer.parseInt(numbered.group(2)))
+                : schemas.version(schema, SchemaVersion.LATEST);
+        try {
+            return SchemaRecordEncoder.of(schemas, version, typeName);
+        } catch (IOException unusable) {
+            throw new CliFailure(ErrorCode.INVALID_SCHEMA.name(), unusable.getMessage());
+        }
     }
 
     private static ProducerRecord withContent(ProducerRecord plain, byte[] key, byte[] value) {

@@ -1,7 +1,9 @@
-package io.lograft.cli;
+package io.lograft.cli.schema;
 
 import io.lograft.broker.app.schema.ExternalRegistryAddress;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;

@@ -1,10 +1,12 @@
-package io.lograft.cli.consume;
+package io.lograft.cli.schema;
 
 import io.lograft.broker.app.schema.ExternalRegistryAddress;
+import io.lograft.broker.app.schema.external.SchemaRegistryHttpClient;
 import io.lograft.broker.decode.RecordDecoder;
+import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CliSchemaRegistryLocator;
+import io.lograft.cli.consume.ConsumeDecodingOptions;
 import io.lograft.client.Lograft;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Option;
  * The options of the {@code consume} command that turn on decoding of keys and values by their schemas, and choose the
  * schema registry.
  */
-final class ConsumeSchemaDecodeOptions {
+public final class ConsumeSchemaDecodeOptions implements ConsumeDecodingOptions {
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
 
     @Option(
@@ -36,17 +38,19 @@ final class ConsumeSchemaDecodeOptions {
                     + " tls.crt and tls.key.")
     private Path securityDirectory;
 
-    ConsumeOutputDecoder decoding(CliContext context, Lograft cluster) {
+    @Override
+    public Optional<RecordDecoder> decoder(CliContext context, Lograft cluster) {
         if (!isDecoding) {
             if (urls != null || securityDirectory != null) {
                 throw new CliFailure(CliFailure.USAGE, "a schema registry is only used with --decode");
             }
-            return ConsumeOutputDecoder.none();
+            return Optional.empty();
         }
         Optional<ExternalRegistryAddress> registry = new CliSchemaRegistryLocator(
                         Optional.ofNullable(urls), Optional.ofNullable(securityDirectory))
                 .externalRegistry(context, cluster);
-        RecordDecoder decoder = context.catalog().codecs().decoder(cluster, registry, PAYLOAD_BYTES_MAX);
-        return ConsumeOutputDecoder.by(decoder, context.err());
+        return Optional.of(registry.map(
+                        address -> SchemaRegistryHttpClient.of(address).decoder(PAYLOAD_BYTES_MAX))
+                .orElseGet(() -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX)));
     }
 }
