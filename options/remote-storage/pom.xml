@@ -34,5 +34,10 @@
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>this-option</id>
+      <activation><property><name>option</name><value>remote-storage</value></property></activation>
+      <properties><skipUnitTests>false</skipUnitTests></properties>
+    </profile>
   </profiles>
 </project>
