@@ -18,6 +18,9 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +108,8 @@ final class BrokerWithoutOptionsTest {
     private static void streamWithSdk(String topic, List<String> lines) {
         cluster.admin().createTopic(NewTopic.of(topic).withPartitions(PARTITIONS));
         QuickstartRecordVerifier audit = new QuickstartRecordVerifier(lines);
-        try (ProgressPrinter written = ProgressPrinter.ofSteps("written", lines.size(), System.err);
+        PrintStream unseen = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        try (ProgressPrinter written = ProgressPrinter.ofSteps("written", lines.size(), unseen);
                 Consumer member = cluster.consumer(topic)) {
             new QuickstartProducer(topic, lines, KEYS, written).write(cluster, () -> {});
 
@@ -183,7 +187,9 @@ final class BrokerWithoutOptionsTest {
     @Test
     void itDoesNotStartWithAStoreThatItCannotUse(@TempDir Path directory) throws IOException, ConfigException {
         LoadedBrokerConfig config = configure(
-                directory, "grpc://127.0.0.1:" + FreePorts.one(), "remote.storage.url=file://" + directory.resolve("store"));
+                directory,
+                "grpc://127.0.0.1:" + FreePorts.one(),
+                "remote.storage.url=file://" + directory.resolve("store"));
 
         assertThatThrownBy(() -> BrokerNode.start(config, List.of(), FATAL::add))
                 .hasMessageContaining("this broker has no option for remote storage");
