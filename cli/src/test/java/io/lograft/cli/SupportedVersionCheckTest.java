@@ -27,7 +27,7 @@ final class SupportedVersionCheckTest {
             cluster.metadataVersion = MetadataVersion.OLDEST_SERVED - 1;
             ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-            int status = CoreCommandLine.run(
+            int status = Main.run(
                     command.split(" "),
                     Map.of("LOGRAFT_BOOTSTRAP", cluster.bootstrap()),
                     OutputStream.nullOutputStream(),
