@@ -22,6 +22,7 @@ final class ObjectStoreFactoryTest {
         URL[] own = Stream.of(
                         ObjectStoreFactory.class,
                         DirectoryObjectStore.class,
+                        CloudStoreSettings.class,
                         SettingTable.class,
                         BrokerId.class,
                         LoggerFactory.class)
