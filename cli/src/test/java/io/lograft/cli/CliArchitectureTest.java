@@ -43,7 +43,7 @@ final class CliArchitectureTest {
     static final ArchRule MOST_COMMANDS_DO_NOT_KNOW_THE_BROKER = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.lograft.cli.broker",
+                    "io.lograft.cli.broker..",
                     "io.lograft.cli.local",
                     "io.lograft.cli.log",
                     "io.lograft.cli.planning",

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.dump.DumpedFileType;
 import io.lograft.cli.broker.LaterUploadFinder;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
@@ -11,6 +10,7 @@ import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.kubernetes.KubernetesCommand;
 import io.lograft.cli.local.LocalClusterCommand;
+import io.lograft.cli.log.DumpedFileTypes;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.metadata.MetadataQuorumCommand;
 import io.lograft.cli.migration.KafkaMigrationCommand;
@@ -24,7 +24,6 @@ import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class CommandCatalog {
 
     private final List<CliExtension> extensions;
     private final Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
-    private final List<DumpedFileType> dumpedTypes = new ArrayList<>();
+    private final DumpedFileTypes dumpedTypes = new DumpedFileTypes();
     private LaterUploadFinder laterUploads = LaterUploadFinder.MISSING;
 
     private CommandCatalog(List<CliExtension> extensions) {
@@ -147,11 +146,7 @@ public final class CommandCatalog {
     }
 
     /** The types of files that the options add to {@code log dump}. */
-    public List<DumpedFileType> dumpedTypes() {
-        return List.copyOf(dumpedTypes);
-    }
-
-    public void addDumpedType(DumpedFileType type) {
-        dumpedTypes.add(type);
+    public DumpedFileTypes dumpedTypes() {
+        return dumpedTypes;
     }
 }

@@ -56,7 +56,7 @@ final class LogDumpCommand implements Callable<Integer> {
     public Integer call() {
         CliContext context = CliContext.of(spec);
         try {
-            if (LogDump.run(options(context), context.catalog().dumpedTypes(), context.out()) > 0) {
+            if (LogDump.run(options(context), context.catalog().dumpedTypes().all(), context.out()) > 0) {
                 throw new CliFailure("CORRUPT_LOG", "damage was found; see the problems above");
             }
             return 0;

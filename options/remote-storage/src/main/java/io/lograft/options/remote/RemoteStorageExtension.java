@@ -11,7 +11,7 @@ import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.report.remote.RemoteStorageFindingRules;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
-import io.lograft.cli.remote.BucketUploadFinder;
+import io.lograft.cli.broker.remote.BucketUploadFinder;
 import io.lograft.cli.remote.RemoteStorageCommand;
 import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.options.schemas.SchemaExtension;
@@ -54,6 +54,6 @@ public final class RemoteStorageExtension implements CliExtension {
         commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.BackUpCluster::new);
         commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.RestoreCluster::new);
         commands.findLaterUploadsWith(new BucketUploadFinder());
-        commands.addDumpedType(new RemoteStorageObjectDump.FileType());
+        commands.dumpedTypes().add(new RemoteStorageObjectDump.FileType());
     }
 }

@@ -1,4 +1,4 @@
-package io.lograft.cli.remote;
+package io.lograft.cli.broker.remote;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.remote.wiring.ObjectStoreFactory;
