@@ -1,5 +1,7 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.cli.kafka.share.ShareGroupTool;
+import io.lograft.cli.kafka.share.ConsoleShareConsumerTool;
 import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliFailure;

@@ -1,7 +1,8 @@
 package io.lograft.cli.consume;
 
+import io.lograft.broker.text.RecordText;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.client.ConsumerRecord;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -26,7 +27,7 @@ public record RecordJson(
     record Value(Optional<String> value, @Json.IfPresent Optional<String> valueBase64) {
         static Value of(byte[] bytes) {
             Optional<byte[]> present = Optional.ofNullable(bytes);
-            Optional<String> text = present.map(ByteBuffer::wrap).flatMap(QueueTextFormatter::text);
+            Optional<String> text = present.map(ByteBuffer::wrap).flatMap(RecordText::of);
             return new Value(
                     text, text.isPresent() ? Optional.empty() : present.map(Base64.getEncoder()::encodeToString));
         }

@@ -1,9 +1,10 @@
 package io.lograft.cli.queue;
 
+import io.lograft.broker.report.queue.QueueFindingsCollector;
 import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.QueueJson;
-import io.lograft.broker.report.UnfinishedQueueRecord;
+import io.lograft.broker.report.queue.QueueJson;
+import io.lograft.broker.report.queue.UnfinishedQueueRecord;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.explain.ExplainCommandOutput;
@@ -33,7 +34,7 @@ final class ExplainQueueCommand extends QueueSubcommand {
                 key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
         List<Finding> findings =
-                new ExplainFindingsCollector(cluster.admin(), context.findingRules()).ofQueue(explained, nowMs);
+                new QueueFindingsCollector(cluster.admin(), context.findingRules()).of(explained, nowMs);
         List<UnfinishedQueueRecord> holdups = UnfinishedQueueRecord.worst(explained);
         String subject = "queue " + queue;
         record Explained(String subject, List<Finding.Advice> findings, List<QueueJson.HeldRecord> holdups) {}

@@ -1,6 +1,7 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.broker.text.RecordText;
+import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.cli.ProcessLocale;
 import io.lograft.client.ConsumerRecord;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class PerRecordProcessRunner {
         Map<String, String> variables = new HashMap<>();
         if (key != null && key.length <= KEY_BYTES_MAX) {
             variables.put(PREFIX + "KEY_BASE64", Base64.getEncoder().encodeToString(key));
-            QueueTextFormatter.text(ByteBuffer.wrap(key))
+            RecordText.of(ByteBuffer.wrap(key))
                     .filter(text -> text.indexOf(0) < 0)
                     .ifPresent(text -> variables.put(PREFIX + "KEY", text));
         }

@@ -1,8 +1,8 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.QueueJson;
-import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.broker.report.queue.QueueJson;
+import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;

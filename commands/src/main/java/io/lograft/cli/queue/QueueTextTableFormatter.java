@@ -1,8 +1,8 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.QueueJson;
-import io.lograft.broker.report.QueueTextFormatter;
-import io.lograft.broker.report.UnfinishedQueueRecord;
+import io.lograft.broker.report.queue.QueueJson;
+import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.broker.report.queue.UnfinishedQueueRecord;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.TextTable;
 import io.lograft.client.queue.QueueDescription;

@@ -252,20 +252,7 @@ public final class TopicCommand extends ParentOnlyCommand {
                                         "note: records with a key may now go to a different partition than earlier records"
                                                 + " with that key");
                     })
-                    .then(() -> warnOfQueues(context, cluster));
-        }
-
-        /**
-         * Warns of queues that order this topic by key. The partitions exist by now, so a failed query must not fail
-         * the command.
-         */
-        private void warnOfQueues(CliContext context, Lograft cluster) {
-            try {
-                ShareGroupAdminMisuseChecker.orderWarning(cluster.admin(), name)
-                        .ifPresent(warning -> context.err().println("warning: " + warning));
-            } catch (LograftException unknown) {
-                context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());
-            }
+                    .then(() -> context.catalog().partitionWarnings().forEach(warning -> warning.print(context, cluster.admin(), name)));
         }
     }
 

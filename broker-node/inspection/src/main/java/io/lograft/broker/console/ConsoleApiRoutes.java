@@ -71,30 +71,6 @@ public final class ConsoleApiRoutes {
         change("delete-offsets", request -> new ConsoleGroupActions(request).deleteOffsets());
         change("delete-group", request -> new ConsoleGroupActions(request).delete());
 
-        view("queues", ConsoleQueuePages.QueueList.class, request -> new ConsoleQueuePages(request).list());
-        view("queue", ConsoleQueuePages.QueuePage.class, request -> new ConsoleQueuePages(request).queue());
-        view(
-                "topic-queues",
-                ConsoleQueuePages.QueuesOfTopic.class,
-                request -> new ConsoleQueuePages(request).ofTopic());
-        view(
-                "queue-reset-plan",
-                ConsoleQueueActions.QueueResetPlan.class,
-                request -> new ConsoleQueueActions(request).resetPlan());
-        change("create-queue", request -> new ConsoleQueueActions(request).create());
-        change("configure-queue", request -> new ConsoleQueueActions(request).configure());
-        change("retry-queue", ConsoleQueueActions.Retried.class, request -> new ConsoleQueueActions(request).retry());
-        change(
-                "redrive-queue",
-                ConsoleQueueActions.Redriven.class,
-                request -> new ConsoleQueueActions(request).redrive());
-        change(
-                "redrive-letters",
-                ConsoleQueueActions.Redriven.class,
-                request -> new ConsoleQueueActions(request).redriveChosen());
-        change("reset-queue", request -> new ConsoleQueueActions(request).reset());
-        change("delete-queue", request -> new ConsoleQueueActions(request).delete());
-
         view(
                 "transactions",
                 ConsoleTransactionPages.TransactionList.class,

@@ -1,5 +1,6 @@
 package io.lograft.broker.dump;
 
+import io.lograft.broker.dump.queue.QueueStateDumpFormatter;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.dump.format.BatchDumpFormatter;

@@ -1,5 +1,6 @@
 package io.lograft.broker.report;
 
+import io.lograft.broker.report.queue.QueueFindings;
 import io.lograft.client.Admin;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Diagnoses a consumer group, a queue or a partition, for the {@code explain} commands and the web console. It takes from the
+ * Diagnoses a consumer group or a partition, for the {@code explain} commands and the web console. It takes from the
  * {@link ClusterFindings} those that affect the subject, and adds what is up to the application. Its calls block.
  */
 public record ExplainFindingsCollector(Admin admin, List<FindingRules> options) {
@@ -61,18 +62,6 @@ public record ExplainFindingsCollector(Admin admin, List<FindingRules> options) 
         return new Finding(
                 StreamsChangelogs.reason(changelogs),
                 "if it is a Kafka Streams application, " + StreamsChangelogs.cure(application));
-    }
-
-    /** Diagnoses a queue from its description. */
-    public List<Finding> ofQueue(QueueDescription queue, long nowMs) {
-        ClusterFindings ofCluster = new ClusterFindingsCollector(admin, options).ofTopics(List.of());
-        List<Finding> findings = new ArrayList<>(atCoordinator(ofCluster, queue.coordinator()));
-        for (QueueDescription.Progress partition : queue.partitions()) {
-            findings.addAll(ofReader(
-                    ofCluster, partition.partition(), partition.startOffset(), Set.of(Problem.QUEUES_FAILING)));
-        }
-        findings.addAll(QueueFindings.of(queue, nowMs));
-        return findings;
     }
 
     /** Returns the findings that affect the groups of this coordinator. */

@@ -47,7 +47,6 @@ final class ObservationFindings {
                             READS_FAILING,
                             GROUPS_FAILING,
                             TRANSACTIONS_FAILING,
-                            QUEUES_FAILING,
                             REQUESTS_FAILING -> ObservationRule.UNSERVED;
                     case LEADER_NOT_SERVING -> new ObservationRule(UNSERVED_MIN, "are refused", SEE_LOG);
                     case REMOTE_OBJECT_LOST ->

@@ -1,5 +1,6 @@
 package io.lograft.broker.report;
 
+import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
@@ -12,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the consumer group and topic commands from mishandling queues. It filters queues out of group lists, rejects a
- * queue's name in consumer group commands, and warns if adding partitions would break a queue's per-key order.
+ * Keeps the consumer group commands from mishandling queues, which the group coordinator lists among its groups. It filters
+ * queues out of group lists, and rejects a queue's name.
  */
 public final class ShareGroupAdminMisuseChecker {
     private static final String KIND = "share";
@@ -37,30 +38,5 @@ public final class ShareGroupAdminMisuseChecker {
                 ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
                 "'" + name + "' is a queue, not a consumer group: use "
                         + ShellCommand.lograft("queue " + verb).argument(name));
-    }
-
-    /** Returns a warning if new partitions affect key-ordered queues on this topic that the user may see. Blocks. */
-    public static Optional<String> orderWarning(Admin admin, String topic) {
-        List<String> ordered = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
-        for (GroupListing listed : admin.queues().list()) {
-            try {
-                QueueDescription queue = admin.queues().describe(listed.groupId());
-                if (QueueTextFormatter.isOrdered(queue) && queue.topics().contains(topic)) {
-                    ordered.add(queue.name());
-                }
-            } catch (LograftException refused) {
-                unknown.add(listed.groupId());
-            }
-        }
-        List<String> parts = new ArrayList<>();
-        if (!ordered.isEmpty()) {
-            parts.add("a key's new records may overtake its unfinished ones, because order holds only within a"
-                    + " partition. Queues with order by key: " + Amount.some(ordered));
-        }
-        if (!unknown.isEmpty()) {
-            parts.add("these queues could not be checked for order by key: " + Amount.some(unknown));
-        }
-        return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
     }
 }

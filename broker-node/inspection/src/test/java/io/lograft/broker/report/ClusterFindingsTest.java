@@ -21,7 +21,6 @@ class ClusterFindingsTest {
         "READS_FAILING, 15",
         "GROUPS_FAILING, 15",
         "TRANSACTIONS_FAILING, 15",
-        "QUEUES_FAILING, 15",
         "REQUESTS_FAILING, 15",
         "LEADER_NOT_SERVING, 15",
         "BROKER_SILENT, 15",

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * connect from thousands of hosts, so those hosts share a few clients, with their threads and connections. A client is
  * closed when its last borrower releases it. Thread-safe.
  */
-final class EmbeddedClientPool {
+public final class EmbeddedClientPool {
     private static final int CLIENTS_PER_USER_MAX =
             Math.min(8, Runtime.getRuntime().availableProcessors());
 
@@ -21,7 +21,7 @@ final class EmbeddedClientPool {
     private final Map<Key, Shared> connected = new HashMap<>();
 
     /** The use of a client. It is closed exactly once. */
-    record Lease(Lograft cluster, Runnable release) implements AutoCloseable {
+    public record Lease(Lograft cluster, Runnable release) implements AutoCloseable {
         @Override
         public void close() {
             release.run();

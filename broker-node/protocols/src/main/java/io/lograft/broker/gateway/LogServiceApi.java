@@ -1,5 +1,6 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.gateway.queue.SimpleApiQueueWorkerSession;
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -76,7 +77,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
 
     private final SimpleApiBackend gateway;
-    private final SimpleApiQueueClient queues;
+
+    /** Empty in a broker without queues, whose three calls for them are UNIMPLEMENTED. */
+    private final Optional<SimpleApiQueues> queues;
+
     private final CredentialRenewer renewer;
     private final BrokerResourcePools budgets;
     private final EmbeddedConsumerMemoryBudget reading;
@@ -86,23 +90,25 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final SimpleApiCallExecutor fetchCalls;
     private final SimpleApiCallExecutor subscribeStreams;
     private final Set<SimpleApiSubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
-    private final Set<SimpleApiQueueWorkerSession> workSessions = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleApiQueues.WorkSession> workSessions = ConcurrentHashMap.newKeySet();
     private final Set<SimpleApiPublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the service. Its embedded client connects to this broker on first use.
      *
+     * @param queues creates what serves the calls for queues, if this broker has them
      * @param fatal notified of a broken invariant
      */
     public LogServiceApi(
             EmbeddedClientFactory clients,
+Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             UnservedRequestTracker unserved,
             Consumer<Throwable> fatal) {
-        this(
+        this(queues,
                 new EmbeddedSdkSimpleApiBackend(
                         clients, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
                 renewer,
@@ -113,18 +119,19 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     }
 
     private LogServiceApi(
+Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
             EmbeddedSdkSimpleApiBackend gateway,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
-        this(gateway, new SimpleApiQueueClient(gateway::clientOf), renewer, limits, budgets, reading, fatal);
+        this(gateway, queues.map(create -> create.apply(gateway::clientOf)), renewer, limits, budgets, reading, fatal);
     }
 
     LogServiceApi(
             SimpleApiBackend gateway,
-            SimpleApiQueueClient queues,
+            Optional<SimpleApiQueues> queues,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
@@ -335,14 +342,14 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
+if (queues.isEmpty()) { return super.work(responses); }
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
-        SimpleApiQueueWorkerSession session =
-                new SimpleApiQueueWorkerSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
+        SimpleApiQueues.WorkSession session = queues.get().openWork((ServerCallStreamObserver<WorkResponse>) responses, queued);
         SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
-                session.run(queues, client, memory);
+                session.run(client, memory);
             }
         };
         Runnable released = () -> {
@@ -361,15 +368,17 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> response) {
+if (queues.isEmpty()) { super.receiveOne(request, response); return; }
         Optional<RenewableCaller> user = userIfAclsEnforced();
         Context call = Context.current();
-        run(fetchCalls, request, "", response, memory -> queues.receiveOne(request, user, memory, call::isCancelled));
+        run(fetchCalls, request, "", response, memory -> queues.get().receiveOne(request, user, memory, call::isCancelled));
     }
 
     @Override
     public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> response) {
+if (queues.isEmpty()) { super.settleOne(request, response); return; }
         Optional<RenewableCaller> user = userIfAclsEnforced();
-        run(publishCalls, request, "", response, memory -> queues.settleOne(request, user));
+        run(publishCalls, request, "", response, memory -> queues.get().settleOne(request, user));
     }
 
     @Override
@@ -438,7 +447,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void close() {
         publishSessions.forEach(SimpleApiPublishSession::stop);
         subscribeSessions.forEach(SimpleApiSubscribeSession::stop);
-        workSessions.forEach(SimpleApiQueueWorkerSession::stop);
+        workSessions.forEach(SimpleApiQueues.WorkSession::stop);
         publishStreams.close();
         subscribeStreams.close();
         gateway.close();

@@ -11,14 +11,14 @@ import java.util.Optional;
  *
  * @param user empty if the service runs without the authentication interceptor
  */
-record SimpleApiMemberIdentity(Optional<RenewableCaller> user, String clientId) {
+public record SimpleApiMemberIdentity(Optional<RenewableCaller> user, String clientId) {
     private static final String UNNAMED = "simple-api";
     /** Coordinators refuse longer ids, but the header has no limit. */
     private static final int CLIENT_ID_CHARS_MAX = 249;
 
     static final SimpleApiMemberIdentity UNKNOWN = new SimpleApiMemberIdentity(Optional.empty(), "");
 
-    SimpleApiMemberIdentity {
+    public SimpleApiMemberIdentity {
         clientId =
                 clientId.isEmpty() ? UNNAMED : clientId.substring(0, Math.min(clientId.length(), CLIENT_ID_CHARS_MAX));
     }

@@ -112,13 +112,13 @@ final class SimpleApiPublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
     }
 
     @Override
-    void stop() {
+    protected void stop() {
         end(GrpcErrors.exception(
                 ErrorCode.UNAVAILABLE, "this broker is stopping; records without an answer may have been written"));
     }
 
     @Override
-    synchronized void dropRequests() {
+    protected synchronized void dropRequests() {
         unwritten.clear();
         unanswered.clear();
     }
@@ -235,7 +235,7 @@ final class SimpleApiPublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
 
     /** Sends the ready responses while the client accepts them, and resumes reading if the limits allow. */
     @Override
-    synchronized void wake() {
+    protected synchronized void wake() {
         while (!isClosed && unanswered.hasResponse() && observer.isReady()) {
             observer.onNext(form.response().apply(unanswered.takeResponse()));
         }

@@ -11,7 +11,7 @@ import io.lograft.wire.GrpcErrors;
  * Accounts for the memory of the requests that wait in one call of the simple API. The memory is charged to the budget
  * of the calling user, or of an anonymous client's address. Thread-safe.
  */
-final class SimpleApiRequestMemory implements AutoCloseable {
+public final class SimpleApiRequestMemory implements AutoCloseable {
     static final int STEP_BYTES = 16 << 10;
 
     private final BrokerResourcePools budgets;
@@ -25,7 +25,7 @@ final class SimpleApiRequestMemory implements AutoCloseable {
         this.lease = budgets.queuedRequests().lease(tenant);
     }
 
-    boolean tryTake(long bytes) {
+    public boolean tryTake(long bytes) {
         return lease.tryTake(bytes);
     }
 
@@ -65,7 +65,7 @@ final class SimpleApiRequestMemory implements AutoCloseable {
     }
 
     /** Counts a rejection, and returns the BUSY error that ends the call. */
-    StatusRuntimeException refusal() {
+    public StatusRuntimeException refusal() {
         return GrpcErrors.exception(budgets.refusals()
                 .refuse(OverloadLimitName.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
     }

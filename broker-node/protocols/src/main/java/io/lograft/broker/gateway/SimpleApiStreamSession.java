@@ -16,44 +16,44 @@ import org.slf4j.LoggerFactory;
  * reading. A stream ends exactly once, whether the client ends it, the thread that serves it does, or the broker stops.
  * Thread-safe.
  */
-abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
+public abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(SimpleApiStreamSession.class);
 
-    final ServerCallStreamObserver<R> observer;
-    final SimpleApiRequestMemory memory;
+    protected final ServerCallStreamObserver<R> observer;
+    protected final SimpleApiRequestMemory memory;
 
     @GuardedBy("this")
-    boolean isReadingPaused;
+    protected boolean isReadingPaused;
 
     /** No more requests are taken, but responses may still be sent. */
     @GuardedBy("this")
-    boolean hasEnded;
+    protected boolean hasEnded;
 
     /** No response can be sent any more. */
     @GuardedBy("this")
-    boolean isClosed;
+    protected boolean isClosed;
 
     /** The work of the stream's thread. */
-    interface Work {
+    protected interface Work {
         void run() throws InterruptedException;
     }
 
-    SimpleApiStreamSession(ServerCallStreamObserver<R> observer, SimpleApiRequestMemory memory) {
+    protected SimpleApiStreamSession(ServerCallStreamObserver<R> observer, SimpleApiRequestMemory memory) {
         this.observer = observer;
         this.memory = memory;
     }
 
     /** Continues after the client has become ready for responses, or has sent its last request, or the stream closed. */
-    abstract void wake();
+    protected abstract void wake();
 
     /** Drops the requests that wait. */
-    abstract void dropRequests();
+    protected abstract void dropRequests();
 
     /** Ends the stream because the broker stops, and tells the client what that means for it. */
-    abstract void stop();
+    protected abstract void stop();
 
     /** Begins to read. The subclass calls it once it is constructed. */
-    final void begin() {
+    protected final void begin() {
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::wake);
         observer.setOnCancelHandler(this::abandon);
@@ -61,14 +61,14 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     }
 
     /** Answers a heartbeat, so that a proxy does not take the stream for idle. Responses that wait do that as well. */
-    final synchronized void answerHeartbeat(R empty) {
+    protected final synchronized void answerHeartbeat(R empty) {
         if (!isClosed && observer.isReady()) {
             observer.onNext(empty);
         }
     }
 
     /** Does the work on the calling thread, and ends the stream with the reason if it fails. */
-    final void serve(String method, Work work) {
+    protected final void serve(String method, Work work) {
         try {
             work.run();
         } catch (InterruptedException stopped) {
@@ -94,7 +94,7 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     }
 
     /** Ends the stream successfully, unless it has already ended. */
-    final synchronized void complete() {
+    protected final synchronized void complete() {
         if (!isClosed) {
             abandon();
             observer.onCompleted();
@@ -102,7 +102,7 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     }
 
     /** Ends the stream with a failure, if it has not ended. */
-    final synchronized void end(StatusRuntimeException failure) {
+    protected final synchronized void end(StatusRuntimeException failure) {
         if (!isClosed) {
             abandon();
             observer.onError(failure);

@@ -74,7 +74,7 @@ final class SimpleApiSubscribeSession extends SimpleApiStreamSession<SubscribeRe
     }
 
     @Override
-    synchronized void dropRequests() {
+    protected synchronized void dropRequests() {
         inbox.clear();
     }
 
@@ -85,7 +85,7 @@ final class SimpleApiSubscribeSession extends SimpleApiStreamSession<SubscribeRe
 
     /** Wakes the stream's thread. */
     @Override
-    synchronized void wake() {
+    protected synchronized void wake() {
         isWoken = true;
         notifyAll();
         if (waker != null) {
@@ -157,7 +157,7 @@ final class SimpleApiSubscribeSession extends SimpleApiStreamSession<SubscribeRe
     }
 
     @Override
-    void stop() {
+    protected void stop() {
         end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker is stopping; subscribe at another one"));
     }
 }

@@ -1,5 +1,9 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.kafka.admin.GroupConfigGuard;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import java.util.HashMap;
+import io.lograft.broker.kafka.group.ShareGroupDeletion;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
@@ -80,6 +84,10 @@ public final class KafkaHandlerTable {
     private final ProduceLimits limits;
     private final FetchMemoryLimiter fetchMemory;
     private final BrokerMetrics metrics;
+    private final Map<ApiKeys, KafkaRequestAuthorizer.Rule> addedRules = new EnumMap<>(ApiKeys.class);
+    private final Map<String, Short> addedFeatures = new HashMap<>();
+    private ShareGroupDeletion shareGroupDeletion = ShareGroupDeletion.MISSING;
+    private GroupConfigGuard groupConfigGuard = GroupConfigGuard.MISSING;
 
     /**
      * Creates an empty table.
@@ -124,16 +132,14 @@ public final class KafkaHandlerTable {
 
     public KafkaHandlerTable addCoordinators(
             GroupCoordinatorService groups,
-            ShareGroupService shareGroups,
             TransactionCoordinatorService transactions,
             ProducerIdAllocator producerIds) {
-        GroupAdminHandlers admin = new GroupAdminHandlers(groups, shareGroups);
+        GroupAdminHandlers admin = new GroupAdminHandlers(groups, group -> shareGroupDeletion.delete(group));
         handlers.put(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(cluster, groups, transactions));
         handlers.put(ApiKeys.LIST_GROUPS, admin::list);
         handlers.put(ApiKeys.DESCRIBE_GROUPS, admin::describe);
         handlers.put(ApiKeys.DELETE_GROUPS, admin::delete);
         addGroups(groups);
-        addShareGroups(shareGroups);
         addTransactions(transactions, producerIds);
         return this;
     }
@@ -150,20 +156,6 @@ public final class KafkaHandlerTable {
         handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
         handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
         handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(cluster, groups));
-    }
-
-    private void addShareGroups(ShareGroupService shareGroups) {
-        ShareHeartbeatAndDescribeHandlers members = new ShareHeartbeatAndDescribeHandlers(cluster, shareGroups);
-        ShareGroupOffsetAdminHandlers offsets = new ShareGroupOffsetAdminHandlers(cluster, shareGroups);
-        ShareFetchAndAckHandlers records = new ShareFetchAndAckHandlers(
-                new ShareFetchAndAckHandlers.Environment(cluster, shareGroups.queues(), fetchMemory, metrics));
-        handlers.put(ApiKeys.SHARE_GROUP_HEARTBEAT, members::heartbeat);
-        handlers.put(ApiKeys.SHARE_GROUP_DESCRIBE, members::describe);
-        handlers.put(ApiKeys.SHARE_FETCH, records::fetch);
-        handlers.put(ApiKeys.SHARE_ACKNOWLEDGE, records::acknowledge);
-        handlers.put(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, offsets::describe);
-        handlers.put(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, offsets::alter);
-        handlers.put(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, offsets::delete);
     }
 
     private void addTransactions(TransactionCoordinatorService transactions, ProducerIdAllocator producerIds) {
@@ -195,10 +187,9 @@ public final class KafkaHandlerTable {
     public KafkaHandlerTable addConfigs(
             TopicAdminService topics,
             DynamicConfigService changes,
-            EffectiveSettingResolver sources,
-            DeadLetterTopicAuthorizer deadLetters) {
+            EffectiveSettingResolver sources) {
         AlterConfigsHandlers settings =
-                new AlterConfigsHandlers(cluster, topics, batches, changes, sources, deadLetters);
+                new AlterConfigsHandlers(cluster, topics, batches, changes, sources, (caller, change, submission) -> groupConfigGuard.change(caller, change, submission));
         handlers.put(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(cluster, sources));
         handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster));
         handlers.put(ApiKeys.ALTER_CONFIGS, settings::replace);
@@ -241,8 +232,41 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    KafkaMetadataView cluster() {
+    /** Adds a request type that an option serves, with the rule that says who may send it. Call it after the core's sets. */
+    public void add(ApiKeys api, KafkaRequestAuthorizer.Rule rule, KafkaRequestHandler handler) {
+        if (handlers.putIfAbsent(api, handler) != null) {
+            throw new IllegalArgumentException(api.name + " has two handlers");
+        }
+        addedRules.put(api, rule);
+    }
+
+    /** Adds a feature that {@code ApiVersions} announces. */
+    public void addFeature(String name, short level) {
+        addedFeatures.put(name, level);
+    }
+
+    public void deleteShareGroupsWith(ShareGroupDeletion deletion) {
+        shareGroupDeletion = deletion;
+    }
+
+    public void guardGroupConfigsWith(GroupConfigGuard guard) {
+        groupConfigGuard = guard;
+    }
+
+    public KafkaMetadataView cluster() {
         return cluster;
+    }
+
+    public FetchMemoryLimiter fetchMemory() {
+        return fetchMemory;
+    }
+
+    public BrokerMetrics metrics() {
+        return metrics;
+    }
+
+    Map<ApiKeys, KafkaRequestAuthorizer.Rule> addedRules() {
+        return new EnumMap<>(addedRules);
     }
 
     /** Returns the added handlers, and that of {@code ApiVersions}, which announces them. */
@@ -250,7 +274,7 @@ public final class KafkaHandlerTable {
         Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
         served.addAll(handlers.keySet());
         Map<ApiKeys, KafkaRequestHandler> all = new EnumMap<>(handlers);
-        all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served)));
+        all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served), addedFeatures));
         return all;
     }
 }

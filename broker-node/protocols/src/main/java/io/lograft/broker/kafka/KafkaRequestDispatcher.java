@@ -41,6 +41,7 @@ public final class KafkaRequestDispatcher {
             ApiKeys.INCREMENTAL_ALTER_CONFIGS);
 
     private final Map<ApiKeys, KafkaRequestHandler> handlers;
+    private final Map<ApiKeys, KafkaRequestAuthorizer.Rule> addedRules;
     private final KafkaMetadataView cluster;
     private final KafkaChannelInitializer connections;
     private final LeaderReadinessGate leaderWaits;
@@ -52,6 +53,7 @@ public final class KafkaRequestDispatcher {
             LeaderReadinessGate leaderWaits,
             FreshMetadataBarrier barrier) {
         this.handlers = table.toMap();
+        this.addedRules = table.addedRules();
         this.cluster = table.cluster();
         this.connections = connections;
         this.leaderWaits = leaderWaits;
@@ -111,7 +113,7 @@ public final class KafkaRequestDispatcher {
         long startNs = System.nanoTime();
         try {
             if (caller.authorizer().mode() != SecurityMode.OPEN) {
-                new KafkaRequestAuthorizer(call).apply();
+                new KafkaRequestAuthorizer(call).apply(addedRules);
             }
             KafkaQuotaCharger.charge(call, cluster);
             AuthorizedOperationsReporter.addIfRequested(call);

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * <p>A body's parser reads each byte as one character. So it tells the byte at which a value begins, and a record that is
  * not UTF-8 does not spoil the others. Take a string from it with {@link #textOf}.
  */
-final class JsonBodies {
+public final class JsonBodies {
     /** By default a factory would keep thousands of names of any length. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -42,7 +42,7 @@ final class JsonBodies {
 
     private JsonBodies() {}
 
-    static WebResponse response(int status, JsonText.Writing writing) {
+    public static WebResponse response(int status, JsonText.Writing writing) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             writing.write(json);

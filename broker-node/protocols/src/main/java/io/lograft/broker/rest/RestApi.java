@@ -1,5 +1,10 @@
 package io.lograft.broker.rest;
 
+import java.util.List;
+import java.util.stream.Stream;
+import static io.lograft.broker.rest.RestApiRoute.post;
+import static io.lograft.broker.rest.RestApiRoute.get;
+import io.lograft.broker.rest.queue.RestQueueEndpoints;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
@@ -43,7 +48,7 @@ public final class RestApi implements HttpApi {
     private final BrokerAuthorizer authorizer;
     private final Senders senders;
     private final InProcessGrpcInvoker services;
-    private final RestWriteEndpoints writes;
+    private final List<RestApiRoute> routes;
     private final BrokerResourcePools budgets;
 
     /**
@@ -54,22 +59,46 @@ public final class RestApi implements HttpApi {
      */
     public record Senders(Function<WebRequest, CallerIdentity> identity, Predicate<WebRequest> isUnderSafeName) {}
 
+    /** Creates the API with the routes of records, and with {@code addedRoutes}, which the options serve. */
     public RestApi(
             BrokerAuthorizer authorizer,
             Senders senders,
             InProcessGrpcInvoker services,
             RestWriteEndpoints writes,
+List<RestApiRoute> addedRoutes,
             BrokerResourcePools budgets) {
         this.authorizer = authorizer;
         this.senders = senders;
         this.services = services;
-        this.writes = writes;
+        this.routes = Stream.concat(routesOfRecords(writes), addedRoutes.stream()).toList();
         this.budgets = budgets;
+    }
+
+    private static Stream<RestApiRoute> routesOfRecords(RestWriteEndpoints writes) {
+        String partition = "/topics/{topic}/partitions/{partition}";
+        return Stream.of(
+                get("Root", "/", "", call -> WebResponse.of(200, "application/json", "{}\n")),
+                get("DescribeApi", "/openapi.json", "", call -> WebResponse.of(200, "application/json", openApi())),
+                get("ListTopics", "/topics", "", RestTopicEndpoints::topics),
+                get("DescribeTopic", "/topics/{topic}", "", RestTopicEndpoints::topic),
+                post("WriteBatch", "/topics/{topic}", RestWriteEndpoints.PARAMETERS, writes::batch),
+                post("WriteBody", "/topics/{topic}/records",
+                        "key partition header keep_header timestamp deliver_at split " + RestWriteEndpoints.PARAMETERS, writes::body)
+                        .ignoringForeignParameters(),
+                get("ListPartitions", "/topics/{topic}/partitions", "", RestTopicEndpoints::partitions),
+                get("DescribePartition", partition, "", RestTopicEndpoints::partition),
+                post("WritePartitionBatch", partition, RestWriteEndpoints.PARAMETERS, writes::batch),
+                get("DescribeOffsets", partition + "/offsets", "", RestTopicEndpoints::offsets),
+                get("Read", partition + "/records", "offset timeout max_bytes max_records format", RestRecordReader::records));
+    }
+
+    List<RestApiRoute> routes() {
+        return routes;
     }
 
     /** Adds the routes, and takes all paths that have no route. */
     public void addTo(HttpRouter router) {
-        for (RestApiRoute route : RestApiRoute.values()) {
+        for (RestApiRoute route : routes) {
             router.add(this, route.method(), route.path(), route.label(), call -> serve(route, call));
         }
         router.otherwise(this, request -> {
@@ -134,29 +163,12 @@ public final class RestApi implements HttpApi {
                     new Caller(authorizer, who, clientId, route.label(), false, meter),
                     services,
                     memory::take);
-            WebResponse response = dispatch(route, context);
+            WebResponse response = route.endpoint().serve(context);
             meter.sent(response.body().length());
             return response;
         } finally {
             connection.close();
         }
-    }
-
-    private WebResponse dispatch(RestApiRoute route, RestRequestContext call) {
-        return switch (route) {
-            case ROOT -> WebResponse.of(200, "application/json", "{}\n");
-            case DESCRIBE_API -> WebResponse.of(200, "application/json", openApi());
-            case LIST_TOPICS -> RestTopicEndpoints.topics(call);
-            case DESCRIBE_TOPIC -> RestTopicEndpoints.topic(call);
-            case LIST_PARTITIONS -> RestTopicEndpoints.partitions(call);
-            case DESCRIBE_PARTITION -> RestTopicEndpoints.partition(call);
-            case DESCRIBE_OFFSETS -> RestTopicEndpoints.offsets(call);
-            case WRITE_BATCH, WRITE_PARTITION_BATCH -> writes.batch(call);
-            case WRITE_BODY -> writes.body(call);
-            case READ -> RestRecordReader.records(call);
-            case RECEIVE -> RestQueueEndpoints.receive(call);
-            case SETTLE -> RestQueueEndpoints.settle(call);
-        };
     }
 
     static String openApi() {

@@ -1,64 +1,37 @@
 package io.lograft.broker.rest;
 
+import io.lograft.broker.http.WebResponse;
 import java.util.Set;
 
-/** The endpoints of the REST API, each with its HTTP method, path and query parameters. Pure. */
-enum RestApiRoute {
-    ROOT("Root", "GET", "/", ""),
-    DESCRIBE_API("DescribeApi", "GET", "/openapi.json", ""),
-    LIST_TOPICS("ListTopics", "GET", "/topics", ""),
-    DESCRIBE_TOPIC("DescribeTopic", "GET", "/topics/{topic}", ""),
-    WRITE_BATCH("WriteBatch", "POST", "/topics/{topic}", RestWriteEndpoints.PARAMETERS),
-    WRITE_BODY(
-            "WriteBody",
-            "POST",
-            "/topics/{topic}/records",
-            "key partition header keep_header timestamp deliver_at split " + RestWriteEndpoints.PARAMETERS),
-    LIST_PARTITIONS("ListPartitions", "GET", "/topics/{topic}/partitions", ""),
-    DESCRIBE_PARTITION("DescribePartition", "GET", "/topics/{topic}/partitions/{partition}", ""),
-    WRITE_PARTITION_BATCH(
-            "WritePartitionBatch", "POST", "/topics/{topic}/partitions/{partition}", RestWriteEndpoints.PARAMETERS),
-    DESCRIBE_OFFSETS("DescribeOffsets", "GET", "/topics/{topic}/partitions/{partition}/offsets", ""),
-    READ(
-            "Read",
-            "GET",
-            "/topics/{topic}/partitions/{partition}/records",
-            "offset timeout max_bytes max_records format"),
-    RECEIVE("Receive", "POST", "/queues/{queue}/receive", "topic timeout format"),
-    SETTLE("Settle", "POST", "/queues/{queue}/settle", "receipt action pause_ms reason");
-
-    private final String label;
-    private final String method;
-    private final String path;
-    private final String parameters;
-
-    RestApiRoute(String label, String method, String path, String parameters) {
-        this.label = label;
-        this.method = method;
-        this.path = path;
-        this.parameters = parameters;
+/**
+ * One endpoint of the REST API.
+ *
+ * @param label the name in metrics and in the audit log
+ * @param parameters the names of the allowed query parameters
+ * @param ignoresForeignParameters true for the route of webhooks, whose senders add parameters of their own to the address
+ */
+public record RestApiRoute(
+        String label, String method, String path, Set<String> parameters, boolean ignoresForeignParameters, Endpoint endpoint) {
+    /** Serves a request on a thread that may block. */
+    public interface Endpoint {
+        WebResponse serve(RestRequestContext call);
     }
 
-    /** The name in metrics and in the audit log. */
-    String label() {
-        return label;
+    /** Creates a GET route. The names of its parameters are separated by spaces. */
+    static RestApiRoute get(String label, String path, String parameters, Endpoint endpoint) {
+        return new RestApiRoute(label, "GET", path, names(parameters), false, endpoint);
     }
 
-    String method() {
-        return method;
+    /** Creates a POST route. The names of its parameters are separated by spaces. */
+    public static RestApiRoute post(String label, String path, String parameters, Endpoint endpoint) {
+        return new RestApiRoute(label, "POST", path, names(parameters), false, endpoint);
     }
 
-    String path() {
-        return path;
-    }
-
-    /** Returns the names of the allowed query parameters. */
-    Set<String> parameters() {
+    private static Set<String> names(String parameters) {
         return parameters.isEmpty() ? Set.of() : Set.of(parameters.split(" "));
     }
 
-    /** Returns true for the route of webhooks, whose senders add parameters of their own to the address. */
-    boolean ignoresForeignParameters() {
-        return this == WRITE_BODY;
+    RestApiRoute ignoringForeignParameters() {
+        return new RestApiRoute(label, method, path, parameters, true, endpoint);
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The encodings of record keys and values in the REST API's JSON. They are the embedded formats of Confluent REST Proxy
  * v2. Pure.
  */
-enum RestEmbeddedFormat {
+public enum RestEmbeddedFormat {
     /** Keys and values are JSON themselves, and the values of headers are text. */
     JSON("application/vnd.kafka.json.v2+json"),
     /** Keys, values and header values are Base64. */

@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.util.List;
 
 /** A failure as the REST API reports it: an HTTP status, and a JSON body with advice for users of HTTP. */
-record RestErrorException(Failure failure) implements FailedResult {
+public record RestErrorException(Failure failure) implements FailedResult {
     /** The detail with the position of a refused record in its request, counted from 0. */
     static final String RECORD = "record";
 
     private static final List<String> NUMBER_FIELDS = List.of(
             RECORD, Failure.DAMAGED_OFFSET, Failure.DAMAGED_END_OFFSET, Failure.LOG_START_OFFSET, Failure.END_OFFSET);
 
-    static RequestFailedException invalid(String message) {
+    public static RequestFailedException invalid(String message) {
         return new RequestFailedException(ErrorCode.INVALID_REQUEST, message);
     }
 

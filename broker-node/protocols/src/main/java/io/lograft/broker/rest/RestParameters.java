@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * {@code sequence} would change what is written. The route of webhooks rejects only those that look misspelt. Invalid
  * parameters cause a {@link RequestFailedException}. Not thread-safe.
  */
-final class RestParameters {
+public final class RestParameters {
     private static final int VALUES_MAX = 1_000;
 
     private final Set<String> known;
@@ -57,7 +57,7 @@ final class RestParameters {
     }
 
     /** Adds the fields of a JSON object, if the body is not empty. */
-    void addFieldsOf(ByteString body) {
+    public void addFieldsOf(ByteString body) {
         if (!body.isEmpty()) {
             ByteString object = JsonBodies.withoutByteOrderMark(body);
             JsonBodies.readObject(object, json -> {
@@ -102,7 +102,7 @@ final class RestParameters {
         all.add(value);
     }
 
-    List<ByteString> all(String name) {
+    public List<ByteString> all(String name) {
         return values.getOrDefault(name, List.of());
     }
 
@@ -113,7 +113,7 @@ final class RestParameters {
         return all(name).stream().findFirst();
     }
 
-    Optional<String> text(String name) {
+    public Optional<String> text(String name) {
         return bytes(name).map(ByteString::toStringUtf8);
     }
 
@@ -131,7 +131,7 @@ final class RestParameters {
         });
     }
 
-    Optional<Long> number(String name, long min, long max) {
+    public Optional<Long> number(String name, long min, long max) {
         return text(name).map(text -> number(name, text, min, max));
     }
 
@@ -152,7 +152,7 @@ final class RestParameters {
                 + "', allowed is a whole number from " + min + (max == Long.MAX_VALUE ? " on" : " to " + max));
     }
 
-    static RequestFailedException missing(String name) {
+    public static RequestFailedException missing(String name) {
         return RestErrorException.invalid("the parameter " + name + " is missing");
     }
 }

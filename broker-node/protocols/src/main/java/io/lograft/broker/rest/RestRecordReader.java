@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** The REST endpoint that reads a partition. */
-final class RestRecordReader {
-    static final int WAIT_MS_MAX = 30_000;
+public final class RestRecordReader {
+    public static final int WAIT_MS_MAX = 30_000;
 
     private static final int RECORDS_MAX = 10_000;
     private static final long RECORDS_DEFAULT = 500;

@@ -19,7 +19,7 @@ import java.util.function.IntConsumer;
  * @param variables the values of the route's path variables, in order
  * @param memory reserves heap bytes until the response is built, or throws {@link RequestFailedException}
  */
-record RestRequestContext(
+public record RestRequestContext(
         WebRequest request,
         List<String> variables,
         RestParameters parameters,
@@ -31,7 +31,7 @@ record RestRequestContext(
     private static final int COPIES_IN_RESPONSE = 3;
 
     /** The topic or the queue. */
-    String name() {
+    public String name() {
         return variables.getFirst();
     }
 
@@ -41,14 +41,14 @@ record RestRequestContext(
                 (int) RestParameters.number("partition", text, 0, Integer.MAX_VALUE));
     }
 
-    RestEmbeddedFormat acceptedFormat() {
+    public RestEmbeddedFormat acceptedFormat() {
         return parameters
                 .choice("format", RestEmbeddedFormat.class)
                 .orElseGet(() -> RestEmbeddedFormat.ofAccepted(String.join(",", request.values("Accept"))));
     }
 
     /** Writes a record. Compression lets other clients write far larger ones than a response may have. */
-    void render(JsonGenerator json, RestEmbeddedFormat format, LogRecord record) throws IOException {
+    public void render(JsonGenerator json, RestEmbeddedFormat format, LogRecord record) throws IOException {
         if (record.getSerializedSize() > RestApi.RENDERED_BYTES_MAX) {
             throw new RequestFailedException(
                     ErrorCode.RECORD_TOO_LARGE,
@@ -61,7 +61,7 @@ record RestRequestContext(
         format.write(json, record);
     }
 
-    <Q, R> R invoke(MethodDescriptor<Q, R> method, Q message) {
+    public <Q, R> R invoke(MethodDescriptor<Q, R> method, Q message) {
         return stream(method, List.of(message)).getFirst();
     }
 

@@ -58,7 +58,7 @@ class LogServiceApiTest {
     private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(128 << 20);
     private final LogServiceApi api = new LogServiceApi(
             gateway,
-            NoQueues.GATEWAY,
+            Optional.empty(),
             tickets -> CompletableFuture.completedFuture(null),
             MemoryPlan.ofHeap(128 << 20).simpleApi(),
             budgets,

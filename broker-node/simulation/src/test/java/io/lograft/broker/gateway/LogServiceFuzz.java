@@ -1,5 +1,6 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.gateway.queue.SimpleApiQueueClient;
 import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.HeapAccount;
@@ -45,7 +46,9 @@ public final class LogServiceFuzz {
             ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
             try (LogServiceApi service = new LogServiceApi(
                     new EverythingGoes(),
-                    NoQueues.GATEWAY,
+                    Optional.of(new SimpleApiQueueClient(user -> {
+        throw new AssertionError("no queue is used here");
+    })),
                     tickets -> CompletableFuture.completedFuture(null),
                     MemoryPlan.ofHeap(128 << 20).simpleApi(),
                     BUDGETS,

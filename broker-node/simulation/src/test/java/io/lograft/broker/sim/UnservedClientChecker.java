@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.report.queue.QueueFindingRules;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.report.ClusterFindings;
@@ -146,7 +147,7 @@ public final class UnservedClientChecker {
                         image.topics().stream()
                                 .map(TopicImageDescriber::describe)
                                 .toList()),
-                List.of(new SchemaFindingRules(), new MirrorFindingRules(), new RemoteStorageFindingRules()));
+List.of(new QueueFindingRules(), new SchemaFindingRules(), new MirrorFindingRules(), new RemoteStorageFindingRules()));
     }
 
     private static BrokerHealthObserver observer(SimProcess process) {

@@ -1,5 +1,14 @@
-package io.lograft.cli.kafka;
+package io.lograft.cli.kafka.share;
 
+import io.lograft.cli.kafka.TranslatedKafkaCommand;
+import io.lograft.cli.kafka.TransactionTool;
+import io.lograft.cli.kafka.ProducerAndConsumerTools;
+import io.lograft.cli.kafka.KafkaToolOptionParser;
+import io.lograft.cli.kafka.KafkaToolLookups;
+import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolClients;
+import io.lograft.cli.kafka.ConsoleConsumerFormatter;
+import io.lograft.cli.kafka.ClientConfigTranslator;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.GracefulExit;
 import io.lograft.record.RecordHeader;
@@ -19,7 +28,7 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
  * Implements {@code kafka-console-share-consumer.sh}. It uses Kafka's client, so that a group which it creates has
  * Kafka's defaults. A record is acknowledged only after it was printed.
  */
-record ConsoleShareConsumerTool(
+public record ConsoleShareConsumerTool(
         String topic, String group, AcknowledgeType acknowledgeType, ConsoleConsumerFormatter format, Limits limits)
         implements TranslatedKafkaCommand.Work {
     private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-console-share-consumer.sh")
@@ -43,7 +52,7 @@ record ConsoleShareConsumerTool(
      */
     record Limits(long recordsMax, long idleMs, boolean endsAtBadRecord) {}
 
-    static TranslatedKafkaCommand consume(List<String> arguments, KafkaToolLookups lookups) {
+    public static TranslatedKafkaCommand consume(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = SYNTAX.parse(arguments, lookups);
         line.atMostOne("release", "reject");
         AcknowledgeType acknowledgeType = line.has("release")

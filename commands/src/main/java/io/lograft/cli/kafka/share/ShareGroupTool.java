@@ -1,5 +1,12 @@
-package io.lograft.cli.kafka;
+package io.lograft.cli.kafka.share;
 
+import io.lograft.cli.kafka.TranslatedKafkaCommand;
+import io.lograft.cli.kafka.OffsetResetCsv;
+import io.lograft.cli.kafka.KafkaToolUsageException;
+import io.lograft.cli.kafka.KafkaToolOptionParser;
+import io.lograft.cli.kafka.KafkaToolLookups;
+import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolClients;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import java.io.PrintStream;
@@ -20,7 +27,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Implements {@code kafka-share-groups.sh} with Kafka's admin client. */
-final class ShareGroupTool {
+public final class ShareGroupTool {
     private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-share-groups.sh")
             .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
             .flags("all-groups", "members", "offsets", "verbose", "all-topics", "dry-run", "execute", "export")
@@ -36,7 +43,7 @@ final class ShareGroupTool {
 
     private ShareGroupTool() {}
 
-    static TranslatedKafkaCommand groups(List<String> arguments, KafkaToolLookups lookups) {
+    public static TranslatedKafkaCommand groups(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = SYNTAX.parse(arguments, lookups);
         return TranslatedKafkaCommand.by(
                 line,

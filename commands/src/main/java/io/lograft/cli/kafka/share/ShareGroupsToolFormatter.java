@@ -1,5 +1,6 @@
-package io.lograft.cli.kafka;
+package io.lograft.cli.kafka.share;
 
+import io.lograft.cli.kafka.ConsumerGroupsToolFormatter;
 import io.lograft.broker.text.TerminalEscaper;
 import java.util.Arrays;
 import java.util.Comparator;

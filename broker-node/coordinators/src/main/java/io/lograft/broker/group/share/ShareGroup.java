@@ -1,5 +1,6 @@
 package io.lograft.broker.group.share;
 
+import io.lograft.broker.group.GroupWithoutOffsets;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupCoordinatorSettings;
@@ -43,7 +44,7 @@ import java.util.TreeMap;
  *
  * <p>Owned by: the event loop of its coordinator partition.
  */
-public final class ShareGroup implements Group {
+public final class ShareGroup implements GroupWithoutOffsets {
     /** A change of the queue's state ends well within this time, or has failed. */
     static final long LOCK_MS = 60_000;
 
@@ -273,53 +274,7 @@ public final class ShareGroup implements Group {
     }
 
     @Override
-    public GroupKind kind() {
-        return GroupKind.SHARE;
-    }
-
-    @Override
     public boolean isEmpty() {
         return members.isEmpty();
-    }
-
-    /** A queue never expires: its unfinished records would be skipped afterwards. */
-    @Override
-    public long emptySinceMs() {
-        return Long.MAX_VALUE;
-    }
-
-    /** Every request is answered at once. */
-    @Override
-    public void abandoned(long requestId, GroupContext context) {}
-
-    @Override
-    public Optional<Refused> refusalToCommit(GroupRequest.CommitOffsets request, GroupContext context) {
-        throw onlyOfConsumerGroups();
-    }
-
-    @Override
-    public Optional<Refused> refusalToCommit(GroupRequest.CommitOffsets request, GroupRequest.OffsetCommit offset) {
-        throw onlyOfConsumerGroups();
-    }
-
-    @Override
-    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
-        throw onlyOfConsumerGroups();
-    }
-
-    @Override
-    public List<GroupRecord> snapshot(GroupContext context) {
-        throw onlyOfConsumerGroups();
-    }
-
-    @Override
-    public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
-        throw onlyOfConsumerGroups();
-    }
-
-    /** The shard refuses such requests before they reach a share group. */
-    private IllegalStateException onlyOfConsumerGroups() {
-        return new IllegalStateException(
-                "share group '" + groupId + "' has no offsets, and never changes its protocol");
     }
 }

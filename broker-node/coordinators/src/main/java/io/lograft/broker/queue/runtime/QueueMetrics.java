@@ -14,11 +14,11 @@ public final class QueueMetrics {
     private QueueMetrics() {}
 
     static String text(List<Sample> samples) {
-        MetricFamily records = new MetricFamily(Metric.QUEUE_RECORDS);
-        MetricFamily oldest = new MetricFamily(Metric.QUEUE_OLDEST_RECORD);
-        MetricFamily dead = new MetricFamily(Metric.QUEUE_DEAD_RECORDS);
-        MetricFamily expired = new MetricFamily(Metric.QUEUE_EXPIRED_RECORDS);
-        MetricFamily unreadable = new MetricFamily(Metric.QUEUE_UNREADABLE_DELAYS);
+        MetricFamily records = new MetricFamily(QueueMetric.RECORDS);
+        MetricFamily oldest = new MetricFamily(QueueMetric.OLDEST_RECORD);
+        MetricFamily dead = new MetricFamily(QueueMetric.DEAD_RECORDS);
+        MetricFamily expired = new MetricFamily(QueueMetric.EXPIRED_RECORDS);
+        MetricFamily unreadable = new MetricFamily(QueueMetric.UNREADABLE_DELAYS);
         for (Sample sample : samples) {
             String queue = sample.queue();
             String topic = sample.partition().topic();

@@ -1,7 +1,9 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.queue;
 
+import io.lograft.broker.console.ConsoleRequest;
+import io.lograft.broker.console.ConsoleQueryParameters;
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
-import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.client.group.OffsetTarget;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueKeys;

@@ -1,14 +1,16 @@
-package io.lograft.broker.console;
+package io.lograft.broker.console.queue;
 
+import io.lograft.broker.report.queue.QueueFindingsCollector;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
 import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.QueueJson;
-import io.lograft.broker.report.QueueTextFormatter;
-import io.lograft.broker.report.UnfinishedQueueRecord;
+import io.lograft.broker.report.queue.QueueJson;
+import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.broker.report.queue.UnfinishedQueueRecord;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
@@ -81,7 +83,7 @@ record ConsoleQueuePages(ConsoleRequest visit) {
                 QueueJson.summary(queue),
                 visit.query().page(queue.partitions(), QueueJson::partition),
                 QueueTextFormatter.rules(queue),
-                Finding.json(new ExplainFindingsCollector(visit.admin(), visit.findingRules()).ofQueue(queue, nowMs)),
+                Finding.json(new QueueFindingsCollector(visit.admin(), visit.findingRules()).of(queue, nowMs)),
                 UnfinishedQueueRecord.worst(queue).stream()
                         .map(unfinished -> blockedRecordRow(unfinished, nowMs))
                         .toList(),

@@ -1,4 +1,4 @@
-package io.lograft.broker.dump;
+package io.lograft.broker.dump.queue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

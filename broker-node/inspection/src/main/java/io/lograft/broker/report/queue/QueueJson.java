@@ -1,5 +1,8 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.queue;
 
+import io.lograft.broker.text.RecordText;
+import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.broker.report.Json;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
@@ -183,7 +186,7 @@ public final class QueueJson {
         return new HeldRecord(
                 unfinished.partition(),
                 held.offset(),
-                held.key().flatMap(QueueTextFormatter::text),
+                held.key().flatMap(RecordText::of),
                 held.key().map(QueueJson::base64),
                 held.cause().toLowerCase(Locale.ROOT),
                 held.attempts(),

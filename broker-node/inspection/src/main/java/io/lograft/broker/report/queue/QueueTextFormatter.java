@@ -1,5 +1,6 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.queue;
 
+import io.lograft.broker.text.RecordText;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
@@ -102,7 +103,7 @@ public final class QueueTextFormatter {
 
     /** The key's text, or {@code base64:…} for other bytes. A long one is cut. */
     public static String key(ByteBuffer key) {
-        String whole = text(key).orElseGet(() -> "base64:" + QueueJson.base64(key));
+        String whole = RecordText.of(key).orElseGet(() -> "base64:" + QueueJson.base64(key));
         return whole.length() > KEY_CHARS_MAX ? whole.substring(0, KEY_CHARS_MAX) + "…" : whole;
     }
 
@@ -110,21 +111,9 @@ public final class QueueTextFormatter {
     static ShellCommand withKey(ShellCommand command, ByteBuffer key) {
         return key.remaining() > KEY_CHARS_MAX
                 ? command
-                : text(key)
+                : RecordText.of(key)
                         .filter(text -> text.equals(TerminalEscaper.escapeLine(text)))
                         .map(text -> command.option("--key=", text))
                         .orElseGet(() -> command.option("--key-base64=", QueueJson.base64(key)));
-    }
-
-    /** Decodes bytes as UTF-8, or returns empty if they are not valid. */
-    public static Optional<String> text(ByteBuffer bytes) {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(bytes.duplicate())
-                    .toString());
-        } catch (CharacterCodingException binary) {
-            return Optional.empty();
-        }
     }
 }

@@ -1,4 +1,4 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.queue;
 
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Amount;

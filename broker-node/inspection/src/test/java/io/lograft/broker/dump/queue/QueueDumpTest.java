@@ -1,5 +1,6 @@
-package io.lograft.broker.dump;
+package io.lograft.broker.dump.queue;
 
+import io.lograft.broker.dump.Dumps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

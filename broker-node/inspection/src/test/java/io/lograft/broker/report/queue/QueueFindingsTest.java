@@ -1,5 +1,6 @@
-package io.lograft.broker.report;
+package io.lograft.broker.report.queue;
 
+import io.lograft.broker.report.Finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.queue.QueueDescription;

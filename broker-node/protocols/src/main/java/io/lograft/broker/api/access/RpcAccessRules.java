@@ -1,5 +1,6 @@
 package io.lograft.broker.api.access;
 
+import io.lograft.broker.api.queue.QueueAclChecks;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -74,7 +75,6 @@ public final class RpcAccessRules {
         records();
         metadata();
         groups();
-        queues();
         transactions();
         administration();
         operations();
@@ -170,34 +170,6 @@ public final class RpcAccessRules {
                 .checks((call, request) -> request.getPartitionsList()
                         .forEach(topic -> PerItemAclChecks.refusal(call, READ, topic.getTopicId())
                                 .ifPresent(RequestFailedException::raise)));
-    }
-
-    private void queues() {
-        users(QueueServiceGrpc.getLeaseRecordsMethod())
-                .checks(QueueAclChecks::lease)
-                .readsRecords();
-        users(QueueServiceGrpc.getSettleRecordsMethod()).checks(QueueAclChecks::settle);
-        users(QueueServiceGrpc.getQueueHeartbeatMethod()).checks(QueueAclChecks::heartbeat);
-        users(QueueServiceGrpc.getCreateQueueMethod())
-                .checks(QueueAclChecks::create)
-                .changesMetadata();
-        users(QueueServiceGrpc.getAlterQueueMethod())
-                .checks((call, request) -> call.require(ALTER_CONFIGS, Resource.group(request.getQueue()), request))
-                .changesMetadata();
-        users(QueueServiceGrpc.getDescribeQueueMethod())
-                .onGroup(DESCRIBE, request -> request.getQueue())
-                .filtersResponse(QueueAclChecks::described);
-        users(QueueServiceGrpc.getCommandQueueMethod()).checks(QueueAclChecks::command);
-        // The service authorizes the topics, because only the queue's store knows them.
-        users(QueueServiceGrpc.getRedriveQueueMethod()).onGroup(READ, request -> request.getQueue());
-        users(QueueServiceGrpc.getResetQueueMethod()).checks(QueueAclChecks::reset);
-        users(QueueServiceGrpc.getDeleteQueueMethod()).onGroup(DELETE, request -> request.getQueue());
-        users(LogServiceGrpc.getWorkMethod()).checks(QueueAclChecks::work).readsRecords();
-        users(LogServiceGrpc.getReceiveOneMethod())
-                .checks(QueueAclChecks::receiveOne)
-                .readsRecords();
-        // The topic is in the receipt, and is authorized when the gateway settles on the caller's behalf.
-        users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
     }
 
     private void transactions() {
@@ -353,7 +325,6 @@ public final class RpcAccessRules {
         brokers(QuorumServiceGrpc.getChangeVotersMethod());
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
         brokers(TransactionPeerServiceGrpc.getConsultMethod());
-        brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
         brokers(ReplicationServiceGrpc.getVerifyReplicaMethod());
         brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
             if (request.hasHello()) {

@@ -1,5 +1,8 @@
-package io.lograft.broker.api.access;
+package io.lograft.broker.api.queue;
 
+import io.lograft.broker.api.access.ProduceFetchAclChecks;
+import io.lograft.broker.api.access.PerItemAclChecks;
+import io.lograft.broker.api.access.AuthorizationContext;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.READ;
 

@@ -1,5 +1,11 @@
-package io.lograft.broker.gateway;
+package io.lograft.broker.gateway.queue;
 
+import io.lograft.broker.gateway.SimpleApiRequestMemory;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.proto.v1.WorkResponse;
+import io.lograft.broker.gateway.SimpleApiQueues;
+import io.lograft.broker.gateway.SimpleApiRecordConverter;
+import io.lograft.broker.gateway.EmbeddedClientPool;
 import io.lograft.broker.access.RenewableCaller;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
@@ -23,16 +29,16 @@ import java.util.function.Function;
  * permissions and leaves authorization to the queue's coordinator, which alone knows the queue's topics. All methods
  * block. Thread-safe.
  */
-record SimpleApiQueueClient(Function<Optional<RenewableCaller>, EmbeddedClientPool.Lease> clients) {
+public record SimpleApiQueueClient(SimpleApiQueues.Clients clients) implements SimpleApiQueues {
     private static final int WAIT_MS_DEFAULT = 2_000;
     private static final int WAIT_MS_MAX = 30_000;
 
-    /** Returns a client that acts for the user, or for the broker if there is no user. */
-    EmbeddedClientPool.Lease clientOf(Optional<RenewableCaller> user) {
-        return clients.apply(user);
+    @Override
+    public WorkSession openWork(ServerCallStreamObserver<WorkResponse> responses, SimpleApiRequestMemory memory) {
+        return new SimpleApiQueueWorkerSession(responses, memory, clients);
     }
 
-    ReceiveOneResponse receiveOne(
+@Override public     ReceiveOneResponse receiveOne(
             ReceiveOneRequest request, Optional<RenewableCaller> user, ReadMemory memory, BooleanSupplier isCancelled) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
         int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
@@ -40,7 +46,7 @@ record SimpleApiQueueClient(Function<Optional<RenewableCaller>, EmbeddedClientPo
                 waitMs > 0 && waitMs <= WAIT_MS_MAX, "max_wait_ms " + waitMs + " is not in 0.." + WAIT_MS_MAX);
         QueueOptions options =
                 QueueOptions.defaults().withReceipts().withRecordsMax(1).withMemory(memory);
-        try (EmbeddedClientPool.Lease client = clientOf(user);
+        try (EmbeddedClientPool.Lease client = clients.of(user);
                 QueueConsumer worker = client.cluster().queue(request.getQueue(), options)) {
             ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
             for (Delivery delivery : worker.subscribe(request.getTopicsList()).receive(Duration.ofMillis(waitMs))) {
@@ -59,10 +65,10 @@ record SimpleApiQueueClient(Function<Optional<RenewableCaller>, EmbeddedClientPo
         }
     }
 
-    SettleOneResponse settleOne(SettleOneRequest request, Optional<RenewableCaller> user) {
+@Override public SettleOneResponse settleOne(SettleOneRequest request, Optional<RenewableCaller> user) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), List.of());
         DeliveryOutcome outcome = SimpleApiQueueRequestValidator.outcome(request);
-        try (EmbeddedClientPool.Lease client = clientOf(user)) {
+        try (EmbeddedClientPool.Lease client = clients.of(user)) {
             client.cluster().queues().settle(request.getQueue(), request.getReceipt(), outcome);
             return SettleOneResponse.getDefaultInstance();
         } catch (IllegalArgumentException beyondRetention) {

@@ -1,4 +1,4 @@
-package io.lograft.broker.gateway;
+package io.lograft.broker.gateway.queue;
 
 import io.lograft.client.LograftException;
 import io.lograft.client.queue.DeliveryOutcome;

@@ -1,5 +1,11 @@
-package io.lograft.broker.gateway;
+package io.lograft.broker.gateway.queue;
 
+import io.lograft.broker.gateway.SimpleApiQueues;
+import io.lograft.broker.gateway.SimpleApiStreamSession;
+import io.lograft.broker.gateway.SimpleApiRequestMemory;
+import io.lograft.broker.gateway.SimpleApiRecordConverter;
+import io.lograft.broker.gateway.SimpleApiMemberIdentity;
+import io.lograft.broker.gateway.EmbeddedClientPool;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.client.LograftException;
@@ -27,13 +33,15 @@ import java.util.Map;
  * acknowledges, retries, rejects or releases it. The thread that receives a settlement forwards it to the queue
  * directly, because forwarding does not block. The dedicated thread then sends the result to the client. Thread-safe.
  */
-final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkRequest, WorkResponse> {
+final class SimpleApiQueueWorkerSession extends SimpleApiQueues.WorkSession {
     private static final int UNSETTLED_MAX = 10_000;
     private static final int RECORDS_MAX = 500;
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     /** Below the 4 MiB that gRPC clients take in one message unless told otherwise. */
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
+
+    private final SimpleApiQueues.Clients clients;
 
     @GuardedBy("this")
     private final Map<Long, Delivery> unsettled = new HashMap<>();
@@ -72,8 +80,9 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     private QueueConsumer receiving;
 
     /** Begins to read. */
-    SimpleApiQueueWorkerSession(ServerCallStreamObserver<WorkResponse> observer, SimpleApiRequestMemory memory) {
+    SimpleApiQueueWorkerSession(ServerCallStreamObserver<WorkResponse> observer, SimpleApiRequestMemory memory, SimpleApiQueues.Clients clients) {
         super(observer, memory);
+this.clients = clients;
         begin();
     }
 
@@ -187,13 +196,14 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
 
     // ---- the stream's thread
 
-    void run(SimpleApiQueueClient gateway, SimpleApiMemberIdentity member, ReadMemory batches) {
+    @Override
+    protected void run(SimpleApiMemberIdentity member, ReadMemory batches) {
         serve("Work", () -> {
             WorkRequest.Start startRequest = awaitStart();
             if (startRequest != null) {
                 QueueOptions options =
                         QueueOptions.defaults().withClientId(member.clientId()).withMemory(batches);
-                try (EmbeddedClientPool.Lease client = gateway.clientOf(member.user());
+                try (EmbeddedClientPool.Lease client = clients.of(member.user());
                         QueueConsumer worker = client.cluster().queue(startRequest.getQueue(), options)) {
                     worker.subscribe(startRequest.getTopicsList());
                     if (startRequest.getWarnings()) {
@@ -295,7 +305,7 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     }
 
     @Override
-    synchronized void wake() {
+    protected synchronized void wake() {
         notifyAll();
         if (receiving != null) {
             receiving.wakeup();
@@ -304,12 +314,12 @@ final class SimpleApiQueueWorkerSession extends SimpleApiStreamSession<WorkReque
     }
 
     @Override
-    synchronized void dropRequests() {
+    protected synchronized void dropRequests() {
         credit = 0;
     }
 
     @Override
-    void stop() {
+    protected void stop() {
         end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker is stopping; work at another one"));
     }
 }

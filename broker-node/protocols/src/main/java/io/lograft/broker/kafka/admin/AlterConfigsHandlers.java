@@ -73,7 +73,7 @@ public final class AlterConfigsHandlers {
     private final MetadataCommandBatchFactory batches;
     private final DynamicConfigService others;
     private final EffectiveSettingResolver sources;
-    private final DeadLetterTopicAuthorizer deadLetters;
+    private final GroupConfigGuard groups;
 
     public AlterConfigsHandlers(
             KafkaMetadataView cluster,
@@ -81,13 +81,13 @@ public final class AlterConfigsHandlers {
             MetadataCommandBatchFactory batches,
             DynamicConfigService others,
             EffectiveSettingResolver sources,
-            DeadLetterTopicAuthorizer deadLetters) {
+            GroupConfigGuard groups) {
         this.cluster = cluster;
         this.topics = topics;
         this.batches = batches;
         this.others = others;
         this.sources = sources;
-        this.deadLetters = deadLetters;
+        this.groups = groups;
     }
 
     /** Handles AlterConfigs, which resets the settings that it does not name, except {@link #KEPT_UNLESS_NAMED}. */
@@ -276,11 +276,11 @@ public final class AlterConfigsHandlers {
             if (refusal.isPresent()) {
                 return CompletableFuture.completedFuture(refusal.get());
             }
-            return deadLetters.change(
-                    Optional.of(call.caller()),
-                    new DeadLetterTopicAuthorizer.Change(name, set, removed, List.of(), validateOnly),
-                    (values, keys, isValidateOnly) ->
-                            others.alter(SettingsOwner.group(name), values, keys, isValidateOnly));
+            return groups.change(
+                    call.caller(),
+                    new GroupConfigGuard.Change(name, set, removed, validateOnly),
+                    allowed -> others.alter(
+                            SettingsOwner.group(name), allowed.set(), allowed.removed(), allowed.isValidateOnly()));
         }
         return owner(type, name)
                 .map(owner -> others.alter(owner, set, removed, validateOnly))

@@ -23,16 +23,18 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
      * Lograft's own metadata version. Level 2 of {@code transaction.version} lets producers use flow V2 (KIP-890).
      * Without {@code kraft.version}, clients take that feature to be off.
      */
-    private static final Map<String, Short> FEATURES = new TreeMap<>(Map.of(
+    private static final Map<String, Short> FEATURES = Map.of(
             "metadata.version", (short) 25,
             "group.version", (short) 1,
-            "share.version", (short) 1,
-            "transaction.version", (short) 2));
+            "transaction.version", (short) 2);
 
     private final KafkaMetadataView cluster;
     private final Set<ApiKeys> served;
+    private final Map<String, Short> features = new TreeMap<>(FEATURES);
 
-    public ApiVersionsHandler(KafkaMetadataView cluster, Set<ApiKeys> served) {
+    /** Announces these requests, and the options' features beside those of the core. */
+    public ApiVersionsHandler(KafkaMetadataView cluster, Set<ApiKeys> served, Map<String, Short> addedFeatures) {
+        features.putAll(addedFeatures);
         this.cluster = cluster;
         this.served = served;
     }
@@ -58,7 +60,7 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
                                     .setMinVersion(range.minVersion())
                                     .setMaxVersion(KafkaRequestContext.highestVersion(api))));
         }
-        FEATURES.forEach((name, level) -> addFeature(response, name, level));
+        features.forEach((name, level) -> addFeature(response, name, level));
         call.respond(response);
     }
 

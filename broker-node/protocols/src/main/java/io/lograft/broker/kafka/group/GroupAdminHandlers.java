@@ -33,9 +33,9 @@ public final class GroupAdminHandlers {
     private static final int FIRST_VERSION_WITH_NOT_FOUND = 6;
 
     private final GroupCoordinatorService groups;
-    private final ShareGroupService shareGroups;
+    private final ShareGroupDeletion shareGroups;
 
-    public GroupAdminHandlers(GroupCoordinatorService groups, ShareGroupService shareGroups) {
+    public GroupAdminHandlers(GroupCoordinatorService groups, ShareGroupDeletion shareGroups) {
         this.groups = groups;
         this.shareGroups = shareGroups;
     }

@@ -69,11 +69,6 @@ public final class AuthorizedOperationsReporter {
                 call.amend((ConsumerGroupDescribeResponseData response) -> response.groups().stream()
                         .filter(group -> group.errorCode() == 0)
                         .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
-            case ShareGroupDescribeRequestData request
-            when request.includeAuthorizedOperations() ->
-                call.amend((ShareGroupDescribeResponseData response) -> response.groups().stream()
-                        .filter(group -> group.errorCode() == 0)
-                        .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
             default -> {}
         }
     }
@@ -99,7 +94,7 @@ public final class AuthorizedOperationsReporter {
         return bits(caller, Resource.topic(name), OF_TOPIC);
     }
 
-    static int ofGroup(Caller caller, String id) {
+    public static int ofGroup(Caller caller, String id) {
         return bits(caller, Resource.group(id), OF_GROUP);
     }
 

@@ -50,7 +50,7 @@ public final class KafkaDenialResponseBuilder {
 
     /** Removes the denied items from the request, and adds their errors to its response. */
     @SuppressWarnings("unchecked") // A copy has the class of its original, and an answer that of its request.
-    static <Q extends ApiMessage, I, R extends ApiMessage, O extends Message> void authorizeEach(
+    public static <Q extends ApiMessage, I, R extends ApiMessage, O extends Message> void authorizeEach(
             KafkaRequestContext call,
             Function<Q, Collection<I>> items,
             Function<I, Optional<Failure>> authorize,

@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka.security;
 
+import org.apache.kafka.common.protocol.ApiKeys;
+import java.util.Map;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -94,11 +96,18 @@ import org.apache.kafka.common.protocol.Errors;
  * type without a rule is denied.
  */
 public record KafkaRequestAuthorizer(KafkaRequestContext call) {
+    /** The rule of one request type that an option serves. */
+    public interface Rule {
+        void apply(KafkaRequestAuthorizer check);
+    }
+
     /**
      * Removes the denied items from the request. Throws {@link RequestFailedException} if the request as a whole is
      * denied.
+     *
+     * @param addedRules the rules of the requests that options serve
      */
-    public void apply() {
+    public void apply(Map<ApiKeys, Rule> addedRules) {
         switch (call.api()) {
             case DESCRIBE_CLUSTER -> {}
             // Their handlers authorize each topic as they resolve it: in a session, in a page, or before creating it.
@@ -239,33 +248,6 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
                         READ,
                         Resource.group(call.<LeaveGroupRequestData>request().groupId()));
             case CONSUMER_GROUP_HEARTBEAT -> consumerHeartbeat();
-            case SHARE_GROUP_HEARTBEAT -> shareHeartbeat();
-            // Their handler authorizes the group and each topic of the session, and releases the records of a denied
-            // member.
-            case SHARE_FETCH, SHARE_ACKNOWLEDGE -> {}
-            // The handlers of these four authorize the topics.
-            case SHARE_GROUP_DESCRIBE ->
-                KafkaDenialResponseBuilder.authorizeEach(
-                        call,
-                        ShareGroupDescribeRequestData::groupIds,
-                        group -> authorizeGroup(DESCRIBE, group),
-                        ShareGroupDescribeResponseData::groups);
-            case DESCRIBE_SHARE_GROUP_OFFSETS ->
-                KafkaDenialResponseBuilder.authorizeEach(
-                        call,
-                        DescribeShareGroupOffsetsRequestData::groups,
-                        group -> authorizeGroup(DESCRIBE, group.groupId()),
-                        DescribeShareGroupOffsetsResponseData::groups);
-            case ALTER_SHARE_GROUP_OFFSETS ->
-                require(
-                        READ,
-                        Resource.group(call.<AlterShareGroupOffsetsRequestData>request()
-                                .groupId()));
-            case DELETE_SHARE_GROUP_OFFSETS ->
-                require(
-                        DELETE,
-                        Resource.group(call.<DeleteShareGroupOffsetsRequestData>request()
-                                .groupId()));
             case OFFSET_COMMIT -> commitOffsets();
             case OFFSET_FETCH -> fetchOffsets();
             case OFFSET_DELETE -> deleteOffsets();
@@ -285,11 +267,13 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
             case LIST_GROUPS ->
                 call.amend((ListGroupsResponseData all) ->
                         all.groups().removeIf(group -> !call.caller().maySeeGroup(group.groupId())));
-            default ->
-                throw new RequestFailedException(
-                        ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-                        call.api().name + " has no rule that says who may send it");
+            default -> addedRules.getOrDefault(call.api(), KafkaRequestAuthorizer::refuseWithoutRule).apply(this);
         }
+    }
+
+    private void refuseWithoutRule() {
+        throw new RequestFailedException(
+                ErrorCode.CLUSTER_AUTHORIZATION_FAILED, call.api().name + " has no rule that says who may send it");
     }
 
     private void createTopics() {
@@ -342,13 +326,8 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
         requireJoin(request.groupId(), request.subscribedTopicNames());
     }
 
-    private void shareHeartbeat() {
-        ShareGroupHeartbeatRequestData request = call.request();
-        requireJoin(request.groupId(), request.subscribedTopicNames());
-    }
-
     /** Requires the permissions to join a group. The topics are null if the subscription is unchanged. */
-    private void requireJoin(String group, List<String> topics) {
+    public void requireJoin(String group, List<String> topics) {
         require(READ, Resource.group(group));
         if (topics != null) {
             topics.forEach(topic -> require(DESCRIBE, Resource.topic(topic)));
@@ -435,11 +414,11 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
                 }));
     }
 
-    private void require(Operation operation, Resource resource) {
+    public void require(Operation operation, Resource resource) {
         call.caller().authorize(operation, resource).ifPresent(RequestFailedException::raise);
     }
 
-    private Optional<Failure> authorizeGroup(Operation operation, String group) {
+    public Optional<Failure> authorizeGroup(Operation operation, String group) {
         return call.caller().authorize(operation, Resource.group(group));
     }
 

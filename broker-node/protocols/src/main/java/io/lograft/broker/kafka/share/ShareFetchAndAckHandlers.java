@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
  * Handles Kafka's ShareFetch and ShareAcknowledge requests. {@link ShareRequestProcessor} does the work, and this class
  * builds the responses.
  */
-public final class ShareFetchAndAckHandlers {
+final class ShareFetchAndAckHandlers {
     /** The acquire mode in which {@code MaxRecords} is strict (KIP-1206). */
     static final byte RECORD_LIMIT = 1;
 
@@ -40,7 +40,7 @@ public final class ShareFetchAndAckHandlers {
     private final ShareSessionCache sessions;
 
     /** The parts that all share sessions use. The memory is that of plain fetches. */
-    public record Environment(
+    record Environment(
             KafkaMetadataView cluster, QueueOperations queues, FetchMemoryLimiter memory, BrokerMetrics metrics) {}
 
     /** A leader hint for a partition. The id is -1 if this broker has no hint. */
@@ -48,12 +48,12 @@ public final class ShareFetchAndAckHandlers {
         static final Leader NO_HINT = new Leader(-1, -1, Optional.empty());
     }
 
-    public ShareFetchAndAckHandlers(Environment environment) {
+    ShareFetchAndAckHandlers(Environment environment) {
         this.environment = environment;
         this.sessions = new ShareSessionCache(environment.queues());
     }
 
-    public void fetch(KafkaRequestContext call) {
+    void fetch(KafkaRequestContext call) {
         ShareFetchRequestData request = call.request();
         ShareSessionRequest shareRequest = ShareSessionRequest.of(request);
         call.respondWith(new ShareRequestProcessor(environment, sessions, call, shareRequest)
@@ -123,7 +123,7 @@ public final class ShareFetchAndAckHandlers {
                                 .setRack(rack(leader))));
     }
 
-    public void acknowledge(KafkaRequestContext call) {
+    void acknowledge(KafkaRequestContext call) {
         ShareSessionRequest shareRequest = ShareSessionRequest.of(call.<ShareAcknowledgeRequestData>request());
         call.respondWith(new ShareRequestProcessor(environment, sessions, call, shareRequest)
                 .acknowledge()

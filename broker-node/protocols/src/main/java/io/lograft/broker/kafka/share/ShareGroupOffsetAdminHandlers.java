@@ -44,7 +44,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles the Kafka requests that describe, alter and delete the start offsets of share groups. Such a request arrives
  * at the group's coordinator, which forwards the operation for each partition to that partition's leader.
  */
-public final class ShareGroupOffsetAdminHandlers {
+final class ShareGroupOffsetAdminHandlers {
     /** The first version whose descriptions have the lag (KIP-1226). */
     private static final int FIRST_VERSION_WITH_LAG = 1;
 
@@ -52,13 +52,13 @@ public final class ShareGroupOffsetAdminHandlers {
     private final ShareGroupService groups;
     private final QueueOperations queues;
 
-    public ShareGroupOffsetAdminHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
+    ShareGroupOffsetAdminHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
         this.cluster = cluster;
         this.groups = groups;
         this.queues = groups.queues();
     }
 
-    public void describe(KafkaRequestContext call) {
+    void describe(KafkaRequestContext call) {
         DescribeShareGroupOffsetsRequestData request = call.request();
         List<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>> described = request.groups().stream()
                 .map(requested ->
@@ -143,7 +143,7 @@ public final class ShareGroupOffsetAdminHandlers {
     }
 
     /** Creates the group if it is missing, so that a queue can be given its start before its first member. */
-    public void alter(KafkaRequestContext call) {
+    void alter(KafkaRequestContext call) {
         AlterShareGroupOffsetsRequestData request = call.request();
         String queue = request.groupId();
         Function<GroupReply.Refused, AlterShareGroupOffsetsResponseData> refusal =
@@ -193,7 +193,7 @@ public final class ShareGroupOffsetAdminHandlers {
                         .setPartitions(all));
     }
 
-    public void delete(KafkaRequestContext call) {
+    void delete(KafkaRequestContext call) {
         DeleteShareGroupOffsetsRequestData request = call.request();
         Map<String, Optional<Failure>> denials = new LinkedHashMap<>();
         request.topics()

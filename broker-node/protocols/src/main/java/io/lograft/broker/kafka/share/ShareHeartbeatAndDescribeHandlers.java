@@ -1,5 +1,6 @@
 package io.lograft.broker.kafka.share;
 
+import io.lograft.broker.kafka.security.AuthorizedOperationsReporter;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupOverview;
@@ -26,16 +27,16 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Handles Kafka's ShareGroupHeartbeat and ShareGroupDescribe requests. */
-public final class ShareHeartbeatAndDescribeHandlers {
+final class ShareHeartbeatAndDescribeHandlers {
     private final KafkaMetadataView cluster;
     private final ShareGroupService groups;
 
-    public ShareHeartbeatAndDescribeHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
+    ShareHeartbeatAndDescribeHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
 
-    public void heartbeat(KafkaRequestContext call) {
+    void heartbeat(KafkaRequestContext call) {
         ShareGroupHeartbeatRequestData request = call.request();
         GroupMemberIdentity member = new GroupMemberIdentity(
                 request.memberId(),
@@ -74,9 +75,15 @@ public final class ShareHeartbeatAndDescribeHandlers {
         return result;
     }
 
-    public void describe(KafkaRequestContext call) {
+    void describe(KafkaRequestContext call) {
         ShareGroupDescribeRequestData request = call.request();
         Caller caller = call.caller();
+        if (request.includeAuthorizedOperations()) {
+            call.amend((ShareGroupDescribeResponseData response) -> response.groups().stream()
+                    .filter(group -> group.errorCode() == 0)
+                    .forEach(group ->
+                            group.setAuthorizedOperations(AuthorizedOperationsReporter.ofGroup(caller, group.groupId()))));
+        }
         List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
                 .distinct()
                 .map(group -> groups.describe(group).thenApply(reply -> described(group, reply, caller)))

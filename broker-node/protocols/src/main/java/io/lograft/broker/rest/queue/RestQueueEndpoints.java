@@ -1,5 +1,13 @@
-package io.lograft.broker.rest;
+package io.lograft.broker.rest.queue;
 
+import java.util.List;
+import io.lograft.broker.rest.RestApiRoute;
+import io.lograft.broker.rest.RestRequestContext;
+import io.lograft.broker.rest.RestRecordReader;
+import io.lograft.broker.rest.RestParameters;
+import io.lograft.broker.rest.RestErrorException;
+import io.lograft.broker.rest.RestEmbeddedFormat;
+import io.lograft.broker.rest.JsonBodies;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.ReceiveOneRequest;
@@ -12,12 +20,16 @@ import io.lograft.proto.v1.WorkAction;
  * them, or renew their acquisition locks. The endpoints keep no state. Each record comes with a receipt that identifies
  * its delivery, so the consumer may report the outcome to any broker.
  */
-final class RestQueueEndpoints {
+public final class RestQueueEndpoints {
+    public static final List<RestApiRoute> ROUTES = List.of(
+            RestApiRoute.post("Receive", "/queues/{queue}/receive", "topic timeout format", RestQueueEndpoints::receive),
+            RestApiRoute.post("Settle", "/queues/{queue}/settle", "receipt action pause_ms reason", RestQueueEndpoints::settle));
+
     private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");
 
     private RestQueueEndpoints() {}
 
-    static WebResponse receive(RestRequestContext call) {
+    private static WebResponse receive(RestRequestContext call) {
         RestParameters given = call.parameters();
         given.addFieldsOf(call.request().content());
         RestEmbeddedFormat format = call.acceptedFormat();
@@ -42,7 +54,7 @@ final class RestQueueEndpoints {
         });
     }
 
-    static WebResponse settle(RestRequestContext call) {
+    private static WebResponse settle(RestRequestContext call) {
         RestParameters given = call.parameters();
         given.addFieldsOf(call.request().content());
         SettleOneRequest.Builder request = SettleOneRequest.newBuilder()

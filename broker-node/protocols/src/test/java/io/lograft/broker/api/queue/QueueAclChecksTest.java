@@ -1,4 +1,4 @@
-package io.lograft.broker.api.access;
+package io.lograft.broker.api.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,21 @@
+package io.lograft.broker.report.queue;
+
+import io.lograft.model.Problem;
+import io.lograft.broker.report.ObservedCluster;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class QueueFindingRulesTest {
+    private final ObservedCluster cluster = new ObservedCluster(new QueueFindingRules());
+
+    @Test
+    void failingRequestsOfAQueueMakeTheClusterUnhealthyAfterFifteenSeconds() {
+        cluster.observe(Problem.QUEUES_FAILING, null, "something", 14, "");
+        assertThat(cluster.findings().problems()).isEmpty();
+
+        cluster.observe(Problem.QUEUES_FAILING, null, "something", 15, "");
+        assertThat(cluster.findings().since())
+                .isEqualTo(Map.of(Problem.QUEUES_FAILING, cluster.findings().now().minusSeconds(15)));
+    }
+}

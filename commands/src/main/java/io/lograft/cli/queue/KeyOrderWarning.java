@@ -1,0 +1,51 @@
+package io.lograft.cli.queue;
+
+import io.lograft.model.Amount;
+import java.util.List;
+import io.lograft.client.Admin;
+import io.lograft.cli.CliContext;
+import java.util.ArrayList;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.LograftException;
+import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.client.queue.QueueDescription;
+import java.util.Optional;
+
+/** Warns after {@code topic add-partitions} of the queues that order that topic by key. */
+public final class KeyOrderWarning {
+    private KeyOrderWarning() {}
+
+    /** The partitions exist by now, so a failed query must not fail the command. */
+    public static void print(CliContext context, Admin admin, String topic) {
+        try {
+            of(admin, topic).ifPresent(warning -> context.err().println("warning: " + warning));
+        } catch (LograftException unknown) {
+            context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());
+        }
+    }
+
+    /** Returns a warning if new partitions affect key-ordered queues on this topic that the user may see. Blocks. */
+    private static Optional<String> of(Admin admin, String topic) {
+        List<String> ordered = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
+        for (GroupListing listed : admin.queues().list()) {
+            try {
+                QueueDescription queue = admin.queues().describe(listed.groupId());
+                if (QueueTextFormatter.isOrdered(queue) && queue.topics().contains(topic)) {
+                    ordered.add(queue.name());
+                }
+            } catch (LograftException refused) {
+                unknown.add(listed.groupId());
+            }
+        }
+        List<String> parts = new ArrayList<>();
+        if (!ordered.isEmpty()) {
+            parts.add("a key's new records may overtake its unfinished ones, because order holds only within a"
+                    + " partition. Queues with order by key: " + Amount.some(ordered));
+        }
+        if (!unknown.isEmpty()) {
+            parts.add("these queues could not be checked for order by key: " + Amount.some(unknown));
+        }
+        return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
+    }
+}
