@@ -20,6 +20,7 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-queues</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-mirrors</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-remote-storage</artifactId></dependency>
@@ -122,6 +123,10 @@
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.lograft</groupId><artifactId>lograft-queues</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

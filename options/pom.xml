@@ -15,6 +15,7 @@
 
   <!-- If one option needs another, its pom says so. -->
   <modules>
+    <module>queues</module>
     <module>schemas</module>
     <module>mirrors</module>
     <module>remote-storage</module>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>lograft-broker-coordinators</artifactId>
   <name>Lograft broker: coordinators</name>
-  <description>Groups, transactions and queues.</description>
+  <description>The coordinators of groups and transactions.</description>
 
   <properties>
     <test.compiler.flags>${test.optimising.flags}</test.compiler.flags>

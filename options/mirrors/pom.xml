@@ -13,6 +13,8 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <!-- A mirror copies the positions of its source's queues. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-queues</artifactId></dependency>
     <!-- A mirror copies the schemas of its source into the registry. -->
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
   </dependencies>

@@ -13,6 +13,8 @@
 
   <dependencies>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-commands</artifactId></dependency>
+    <!-- A backup contains the positions of queues. -->
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-queues</artifactId></dependency>
     <!-- A backup contains the schema registry. -->
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-schemas</artifactId></dependency>
     <!-- STS exchanges a web identity for credentials. -->

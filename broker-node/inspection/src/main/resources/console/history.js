@@ -25,7 +25,7 @@ const sum = (one, other) => one + other;
  * @param {string} measure @param {(series: Series) => string} name @param {(one: number, other: number) => number} join
  * @returns {Lines}
  */
-function by(measure, name, join = sum) {
+export function by(measure, name, join = sum) {
   return (all) => {
     /** @type {Map<string, (number | null)[]>} */
     const lines = new Map();
@@ -103,17 +103,6 @@ export const lagRecords = (name) => ({
 });
 
 const NOT_MEASURED = "Not measured yet.";
-const NONE_IN_QUEUE = "None while the queue was in use in the last hour.";
-
-/** @param {Series} series */
-const topicOf = (series) => series.topic;
-
-/** @type {Chart[]} */
-export const OF_QUEUE = [
-  { ...lagRecords(topicOf), title: "Unfinished records", none: NONE_IN_QUEUE },
-  { ...lagTime(topicOf), title: "Age of the oldest", none: NONE_IN_QUEUE },
-  { title: "Dead records in all", lines: by("dead_records", topicOf), unit: count, none: NONE_IN_QUEUE },
-];
 
 /** @type {Chart[]} */
 export const OF_PROCESS = [

@@ -5,7 +5,6 @@ import { clients } from "./clients.js";
 import { cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
 import { OPTION_ENTRIES } from "./option-pages.js";
-import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
 import { rights, role, roles } from "./roles.js";
 import { topic, topicSettings } from "./topic.js";
@@ -26,7 +25,6 @@ const CORE_MENU = {
   Events: { events },
   Transactions: { transactions },
   Clients: { clients },
-  Queues: { queues, queue },
   Access: { users, roles, role, acls, quotas },
   "Your rights": { rights },
 };

@@ -1,9 +1,9 @@
 // One record: a line in the list, and all of it after a click.
-import { deathLine } from "./dead-letters.js";
 import { DECODERS, read, readHeader, shortfall } from "./decoders.js";
 import { button, choice, el, link } from "./elements.js";
 import { copy, inFull, jsonLine } from "./export.js";
 import { amount, bytes, count, time } from "./format.js";
+import { OPTION_ENTRIES } from "./option-pages.js";
 import { attempt } from "./requests.js";
 
 /** @import { Reading } from "./decoders.js" */
@@ -134,3 +134,12 @@ function headers(record) {
   details.open = record.headerCount <= OPEN_HEADERS_MAX;
   return details;
 }
+
+/** Why a dead letter's record failed. @param {ConsoleRecordView} letter @param {DeadLetterDetails} death */
+function deathLine(letter, death) {
+  const reason = el("span", { class: "reason", title: death.reason }, death.reason || "No reason was given.");
+  return deadLetters()?.line(letter, death, reason) ?? el("div", {}, reason);
+}
+
+/** What an option offers for dead letters, if the broker has such an option. */
+export const deadLetters = () => OPTION_ENTRIES.find((entry) => entry.deadLetters)?.deadLetters;

@@ -1,9 +1,8 @@
 // The page that searches the records of a topic, and follows its end.
 import { action } from "./actions.js";
-import { redriveLetters } from "./dead-letters.js";
 import { address, button, choice, el, field, search } from "./elements.js";
 import { download } from "./export.js";
-import { decoderChoice } from "./record.js";
+import { deadLetters, decoderChoice } from "./record.js";
 import { attempt, repeat } from "./requests.js";
 import { Scan } from "./scan.js";
 import { topicFrame } from "./topic.js";
@@ -61,8 +60,10 @@ export const records = (params, left) => {
   };
   let scan = begin({});
   void scan.run();
-  const showChoice = () =>
-    redriving.replaceChildren(scan.chosen.length > 0 ? action(redriveLetters(params.topic, scan.chosen)) : "");
+  const showChoice = () => {
+    const offered = scan.chosen.length > 0 ? deadLetters()?.action(params.topic, scan.chosen) : undefined;
+    redriving.replaceChildren(offered ? action(offered) : "");
+  };
   place.addEventListener("change", showChoice);
   const tail = button("Live tail", () => {
     following?.abort();

@@ -2,9 +2,9 @@
 
 import { actions } from "./actions.js";
 import { behind, el, findings, heading, link, pager, state, table, tabs } from "./elements.js";
-import { amount, bytes, count } from "./format.js";
+import { bytes, count } from "./format.js";
 import { lagTime, lastHour, RECORDS, THROUGHPUT } from "./history.js";
-import { oldest } from "./queues.js";
+import { OPTION_ENTRIES } from "./option-pages.js";
 import { feed, live } from "./requests.js";
 import { settings, settingText } from "./settings.js";
 import { tiers } from "./tiers.js";
@@ -15,7 +15,6 @@ import { noneOf } from "./viewer.js";
 /** @import { Params } from "./elements.js" */
 /** @import { Page } from "./requests.js" */
 
-const QUEUES_MS = 10_000;
 const TABS = { topic: "Overview", records: "Records", "topic-settings": "Settings" };
 
 /**
@@ -53,7 +52,7 @@ export const topic = (params, left) => {
     ),
     el("h2", {}, "Consumers"),
     live("consumers", { topic: params.topic }, left, consumers),
-    live("topic-queues", { topic: params.topic }, left, queues, QUEUES_MS),
+    ...OPTION_ENTRIES.flatMap(({ readersOf }) => readersOf?.(params.topic, left) ?? []),
     part((answer) => [
       el("h2", {}, "Partitions"),
       partitions(params.topic, answer.rows),
@@ -100,24 +99,6 @@ function consumers({ rows, total }) {
     ),
     total > rows.length
       ? el("p", { class: "faint" }, `${count(total - rows.length)} more groups are less behind.`)
-      : "",
-  ];
-}
-
-/** @param {Answers["topic-queues"]} answer */
-function queues({ rows, unknownCount }) {
-  return [
-    rows.length === 0
-      ? ""
-      : table(rows, {
-          Queue: (one) => link(one.queue, "queue", { queue: one.queue }),
-          "#Workers": (one) => count(one.workerCount),
-          "#Unfinished": (one) => count(one.lag),
-          "#Dead": (one) => count(one.dead),
-          "#Oldest": oldest,
-        }),
-    unknownCount > 0
-      ? el("p", { class: "faint" }, `The topics of ${amount(unknownCount, "more queue")} are not known here.`)
       : "",
   ];
 }

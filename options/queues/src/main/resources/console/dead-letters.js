@@ -20,10 +20,12 @@ function origin(death) {
   return link(`${topic}-${partition}@${offset}`, "records", { topic, partition, from: offset });
 }
 
-/** The line below a dead letter in a list of records. @param {ConsoleRecordView} letter @param {DeadLetterDetails} death */
-export function deathLine(letter, death) {
-  const reason = el("span", { class: "reason", title: death.reason }, death.reason || "No reason was given.");
-  if (death.queue === null) return el("div", {}, reason);
+/**
+ * The line below a queue's dead letter in a list of records.
+ * @param {ConsoleRecordView} letter @param {DeadLetterDetails} death @param {HTMLElement} reason
+ */
+export function deathLine(letter, death, reason) {
+  if (death.queue === null) return null;
   const box = el("input", { type: "checkbox", "aria-label": `Choose dead letter ${idOf(letter)}` });
   const attempts = death.attempts ? ` after ${death.attempts} ${death.attempts === "1" ? "attempt" : "attempts"}` : "";
   const queue = link(death.queue, "queue", { queue: death.queue });

@@ -1,18 +1,32 @@
 // The pages about queues.
 import { action, actions } from "./actions.js";
-import { newestLetters } from "./dead-letters.js";
+import { deathLine, newestLetters, redriveLetters } from "./dead-letters.js";
 import { behind, el, field, figures, findings, heading, link, pager, search, table } from "./elements.js";
-import { count } from "./format.js";
-import { lastHour, OF_QUEUE } from "./history.js";
+import { amount, count } from "./format.js";
+import { by, lagRecords, lagTime, lastHour } from "./history.js";
 import { changeSetting, createQueue, queueActions, retryKey } from "./queue-actions.js";
-import { feed } from "./requests.js";
+import { feed, live } from "./requests.js";
 import { settingText } from "./settings.js";
 import { noneOf } from "./viewer.js";
 
+/** @import { Chart } from "./history.js" */
 /** @import { Page } from "./requests.js" */
 
+const OF_TOPIC_MS = 10_000;
+const NONE_IN_QUEUE = "None while the queue was in use in the last hour.";
+
+/** @param {Series} series */
+const topicOf = (series) => series.topic;
+
+/** @type {Chart[]} */
+const OF_QUEUE = [
+  { ...lagRecords(topicOf), title: "Unfinished records", none: NONE_IN_QUEUE },
+  { ...lagTime(topicOf), title: "Age of the oldest", none: NONE_IN_QUEUE },
+  { title: "Dead records in all", lines: by("dead_records", topicOf), unit: count, none: NONE_IN_QUEUE },
+];
+
 /** @param {QueueCounts} counts */
-export const oldest = ({ oldestAgeMs }) => behind(oldestAgeMs ? Math.round(oldestAgeMs / 1000) : null);
+const oldest = ({ oldestAgeMs }) => behind(oldestAgeMs ? Math.round(oldestAgeMs / 1000) : null);
 
 /** @param {string} text @param {{ topic: string, partition: number }} place @param {number | null} offset */
 const toRecord = (text, { topic, partition }, offset) =>
@@ -151,3 +165,30 @@ function partitions(rows) {
     (one) => (one.lag === null ? "warn" : ""),
   );
 }
+
+/** @param {Answers["topic-queues"]} answer */
+function ofTopic({ rows, unknownCount }) {
+  return [
+    rows.length === 0
+      ? ""
+      : table(rows, {
+          Queue: (one) => link(one.queue, "queue", { queue: one.queue }),
+          "#Workers": (one) => count(one.workerCount),
+          "#Unfinished": (one) => count(one.lag),
+          "#Dead": (one) => count(one.dead),
+          "#Oldest": oldest,
+        }),
+    unknownCount > 0
+      ? el("p", { class: "faint" }, `The topics of ${amount(unknownCount, "more queue")} are not known here.`)
+      : "",
+  ];
+}
+
+/** @type {import("./option-pages.js").MenuEntry} */
+export default {
+  text: "Queues",
+  before: "Access",
+  pages: { queues, queue },
+  readersOf: (topic, left) => [live("topic-queues", { topic }, left, ofTopic, OF_TOPIC_MS)],
+  deadLetters: { line: deathLine, action: redriveLetters },
+};

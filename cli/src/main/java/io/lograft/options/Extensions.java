@@ -3,6 +3,7 @@ package io.lograft.options;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.table.IcebergJobRunner;
 import io.lograft.options.mirrors.MirrorExtension;
+import io.lograft.options.queues.QueueExtension;
 import io.lograft.options.remote.RemoteStorageExtension;
 import io.lograft.options.schemas.SchemaExtension;
 import io.lograft.options.tables.TableExtension;
@@ -19,11 +20,13 @@ public final class Extensions {
 
     /** The same for a process that has the worker for tables, whose jars only {@code table run} gets. */
     public static List<CliExtension> all(IcebergJobRunner tableWorker) {
+        QueueExtension queues = new QueueExtension();
         SchemaExtension schemas = new SchemaExtension();
         return List.of(
+                queues,
                 schemas,
-                new MirrorExtension(schemas),
+                new MirrorExtension(queues, schemas),
                 new TableExtension(tableWorker),
-                new RemoteStorageExtension(schemas));
+                new RemoteStorageExtension(queues, schemas));
     }
 }

@@ -131,7 +131,7 @@ final class BrokerArchitectureTest {
             .that()
             .haveNameMatching(
                     ".*\\.report\\.(ClusterFindings|Finding|ClusterHealthDescriber|FindingHistory"
-                            + "|(Observation|Partition|DamagedReplica|remote\\.RemoteStorage)Findings|(schema|mirror)\\.\\w+FindingRules)")
+                            + "|(Observation|Partition|DamagedReplica|remote\\.RemoteStorage)Findings|(queue|schema|mirror)\\.\\w+FindingRules)")
             .should()
             .dependOnClassesThat()
             .haveSimpleName("Admin")

@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import java.util.ArrayList;
 import io.lograft.cli.broker.LaterUploadFinder;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
@@ -10,7 +11,7 @@ import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.kubernetes.KubernetesCommand;
 import io.lograft.cli.local.LocalClusterCommand;
-import io.lograft.cli.log.DumpedFileTypes;
+import io.lograft.cli.log.DumpedTypes;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.metadata.MetadataQuorumCommand;
 import io.lograft.cli.migration.KafkaMigrationCommand;
@@ -18,7 +19,6 @@ import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.produce.ProduceCommand;
 import io.lograft.cli.produce.ProduceEncodingOptions;
 import io.lograft.cli.profile.ConnectionProfileCommand;
-import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
@@ -42,7 +42,8 @@ public final class CommandCatalog {
 
     private final List<CliExtension> extensions;
     private final Map<String, Supplier<Object>> nouns = new LinkedHashMap<>();
-    private final DumpedFileTypes dumpedTypes = new DumpedFileTypes();
+    private final DumpedTypes dumpedTypes = new DumpedTypes();
+    private final List<AddedPartitionsWarning> partitionWarnings = new ArrayList<>();
     private LaterUploadFinder laterUploads = LaterUploadFinder.MISSING;
 
     private CommandCatalog(List<CliExtension> extensions) {
@@ -51,7 +52,6 @@ public final class CommandCatalog {
         nouns.put("produce", () -> new ProduceCommand(new ProduceEncodingOptions.None()));
         nouns.put("consume", () -> new ConsumeCommand(new ConsumeDecodingOptions.None()));
         nouns.put("group", GroupCommand::new);
-        nouns.put("queue", QueueCommands::new);
         nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("partition", PartitionCommand::new);
@@ -145,8 +145,17 @@ public final class CommandCatalog {
         laterUploads = finder;
     }
 
-    /** The types of files that the options add to {@code log dump}. */
-    public DumpedFileTypes dumpedTypes() {
+    /** The types of files and of records that the options add to {@code log dump}. */
+    public DumpedTypes dumpedTypes() {
         return dumpedTypes;
+    }
+
+    /** Used by {@code topic add-partitions}. */
+    public List<AddedPartitionsWarning> partitionWarnings() {
+        return List.copyOf(partitionWarnings);
+    }
+
+    public void warnOfAddedPartitionsWith(AddedPartitionsWarning warning) {
+        partitionWarnings.add(warning);
     }
 }

@@ -1,7 +1,5 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.cli.kafka.share.ShareGroupTool;
-import io.lograft.cli.kafka.share.ConsoleShareConsumerTool;
 import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliFailure;
@@ -15,6 +13,8 @@ import io.lograft.cli.Main;
 import io.lograft.cli.ProcessLocale;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
+import io.lograft.cli.kafka.share.ConsoleShareConsumerTool;
+import io.lograft.cli.kafka.share.ShareGroupTool;
 import io.lograft.client.Admin;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;

@@ -30,8 +30,8 @@ final class BadItemTest {
     @Test
     void aNegativePartitionFailsAlone() throws ReflectiveOperationException {
         List<ApiKeys> tried = new ArrayList<>();
-        try (ServedBroker usual = new ServedBroker();
-                ServedBroker troubled = new ServedBroker()) {
+        try (ServedBroker usual = new ServedBroker(new ScriptedQueues());
+                ServedBroker troubled = new ServedBroker(new ScriptedQueues())) {
             for (ApiKeys api : usual.served()) {
                 ApiMessage request = SampleRequests.of(api, KafkaRequestContext.highestVersion(api));
                 if (api != WITHOUT_ITEMS && addNegativePartitions(request)) {

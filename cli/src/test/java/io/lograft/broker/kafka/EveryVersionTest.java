@@ -37,7 +37,7 @@ final class EveryVersionTest {
 
     private static final Pattern ERROR_CODE = Pattern.compile("[eE]rrorCode=(-?[0-9]+)");
 
-    private final ServedBroker broker = new ServedBroker();
+    private final ServedBroker broker = new ServedBroker(new ScriptedQueues());
 
     @AfterEach
     void stop() {

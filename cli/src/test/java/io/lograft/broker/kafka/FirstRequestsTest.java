@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests for a partition that the broker is about to lead. */
 final class FirstRequestsTest {
-    private final ServedBroker broker = new ServedBroker();
+    private final ServedBroker broker = new ServedBroker(new ScriptedQueues());
     private final CompletableFuture<Void> leading = new CompletableFuture<>();
     private final List<PartitionId> awaited = new ArrayList<>();
 

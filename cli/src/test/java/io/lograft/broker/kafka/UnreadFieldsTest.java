@@ -23,18 +23,22 @@ import org.junit.jupiter.api.Test;
  * Kafka library then cannot add a field unnoticed.
  */
 final class UnreadFieldsTest {
-    private static final Path LISTENER = Path.of("target/classes/io/lograft/broker/kafka");
+    private static final List<Path> LISTENER = List.of(
+            Path.of("../broker-node/protocols/target/classes/io/lograft/broker/kafka"),
+            Path.of("../options/queues/target/classes/io/lograft/broker/kafka"));
     private static final Path REASONS = Path.of("src/test/resources/golden/kafka-unread-fields.txt");
 
     @Test
     void eachFieldIsReadOrHasAReason() throws IOException {
         SortedSet<String> unread = new TreeSet<>();
-        try (ServedBroker broker = new ServedBroker()) {
+        try (ServedBroker broker = new ServedBroker(new ScriptedQueues())) {
             broker.served()
                     .forEach(api -> addFields(api.messageType.newRequest().getClass(), unread));
         }
         assertThat(unread).hasSizeGreaterThan(300);
-        unread.removeAll(calledMethods());
+        for (Path classes : LISTENER) {
+            unread.removeAll(calledMethods(classes));
+        }
 
         List<String> listed = Files.readAllLines(REASONS);
         assertThat(listed).allMatch(line -> line.matches("\\S+: \\S.*\\."), "FIELD: A reason.");
@@ -56,9 +60,9 @@ final class UnreadFieldsTest {
                 .forEach(part -> addFields(part, fields));
     }
 
-    private static Set<String> calledMethods() throws IOException {
+    private static Set<String> calledMethods(Path classes) throws IOException {
         Set<String> called = new HashSet<>();
-        try (Stream<Path> files = Files.walk(LISTENER)) {
+        try (Stream<Path> files = Files.walk(classes)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
                     if (entry instanceof MethodRefEntry method) {

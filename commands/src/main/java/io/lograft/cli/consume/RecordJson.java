@@ -1,8 +1,7 @@
 package io.lograft.cli.consume;
 
-import io.lograft.broker.text.RecordText;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.broker.text.RecordText;
 import io.lograft.client.ConsumerRecord;
 import java.nio.ByteBuffer;
 import java.util.Base64;

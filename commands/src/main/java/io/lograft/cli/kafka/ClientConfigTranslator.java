@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * command that implements the tool. If Lograft has no counterpart for a setting, the setting is ignored with a note.
  * But if ignoring it would change records or offsets, it is rejected. Does no I/O.
  */
-final class ClientConfigTranslator {
+public final class ClientConfigTranslator {
     static final String AUTOMATIC_REASON = "the client here does that by itself";
     private static final String INTERCEPTORS = "interceptor.classes";
     private static final String NO_CLASSES = "these commands load no classes";
@@ -30,7 +30,7 @@ final class ClientConfigTranslator {
     /** The settings that are not dealt with yet. */
     private final Map<String, String> remaining = new TreeMap<>();
 
-    ClientConfigTranslator(KafkaToolCommandLine line) {
+    public ClientConfigTranslator(KafkaToolCommandLine line) {
         this.line = line;
         line.settings().forEach((name, value) -> {
             if (!name.matches("(ssl|sasl|security|config[.]providers)\\b.*|bootstrap[.]servers|client[.]id")) {

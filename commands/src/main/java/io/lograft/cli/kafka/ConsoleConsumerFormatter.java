@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Formats a record as Kafka's console consumer does, following formatter properties such as {@code print.key=true} and
  * {@code key.separator=:}. Pure.
  */
-final class ConsoleConsumerFormatter {
+public final class ConsoleConsumerFormatter {
     private static final Set<String> KNOWN = Set.of(
             "print.timestamp",
             "print.key",
@@ -41,7 +41,7 @@ final class ConsoleConsumerFormatter {
     private final Decoder header;
 
     /** A record of the SDK or of Kafka's client. The key and the value are copied only if they are printed. */
-    record PrintableRecord(
+    public record PrintableRecord(
             String timestamp,
             int partition,
             long offset,
@@ -131,7 +131,7 @@ final class ConsoleConsumerFormatter {
                 record::value));
     }
 
-    byte[] print(PrintableRecord record) {
+    public byte[] print(PrintableRecord record) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isEnabled("print.timestamp", false)) {
             add(out, utf8(record.timestamp()));

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * Prints the results of the {@code lograft group} commands as {@code kafka-consumer-groups.sh} does. Names are escaped,
  * so that a crafted name cannot fake a row of output. Pure.
  */
-final class ConsumerGroupsToolFormatter {
-    static final int WIDTH_MIN = 15;
+public final class ConsumerGroupsToolFormatter {
+    public static final int WIDTH_MIN = 15;
 
     /** The kind of the groups that belong to {@code kafka-share-groups.sh}. */
     static final String SHARE = "share";
@@ -160,7 +160,7 @@ final class ConsumerGroupsToolFormatter {
      * Formats a table. Each column has at least the given width, and fits its longest cell. A column of width 0 is not
      * padded.
      */
-    static String table(List<String[]> rows, String[] heads, int... widths) {
+    public static String table(List<String[]> rows, String[] heads, int... widths) {
         StringBuilder out = new StringBuilder();
         List<String[]> all = new ArrayList<>(List.<String[]>of(heads));
         all.addAll(rows);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
  *
  * @param topics each like {@code orders} or {@code orders:0,3}
  */
-record DeleteGroupOffsetsTool(String group, List<String> topics) implements TranslatedKafkaCommand.Work {
+public record DeleteGroupOffsetsTool(String group, List<String> topics) implements TranslatedKafkaCommand.Work {
     private static final int WIDTH_MIN = 15;
 
     /** Prints the outcome for each partition, and fails with the first refusal. */
@@ -55,7 +55,7 @@ record DeleteGroupOffsetsTool(String group, List<String> topics) implements Tran
     }
 
     /** Expands {@code --topic} values into sorted partitions. A topic without numbers means all its partitions. */
-    static Set<TopicPartition> partitions(Admin admin, List<String> topics) {
+    public static Set<TopicPartition> partitions(Admin admin, List<String> topics) {
         Set<TopicPartition> partitions =
                 new TreeSet<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         for (String topic : topics) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.utils.Utils;
  * listener, which serves both protocols, or a gRPC port, through which the Kafka listener is discovered. Not
  * thread-safe.
  */
-final class KafkaToolClients implements AutoCloseable {
+public final class KafkaToolClients implements AutoCloseable {
     private static final String PROTOCOL = "security.protocol";
 
     private final KafkaToolCommandLine line;
@@ -124,7 +124,7 @@ final class KafkaToolClients implements AutoCloseable {
     }
 
     /** Kafka's admin client. */
-    Admin admin() {
+    public Admin admin() {
         if (admin == null) {
             Map<String, Object> settings = kafkaSettings();
             settings.put("bootstrap.servers", listener().address());
@@ -134,7 +134,7 @@ final class KafkaToolClients implements AutoCloseable {
     }
 
     /** Creates Kafka's share consumer. These settings override the user's. The caller closes it. */
-    ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> own) {
+    public ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> own) {
         Map<String, Object> settings = kafkaSettings();
         settings.put("bootstrap.servers", listener().address());
         settings.putAll(own);
@@ -142,7 +142,7 @@ final class KafkaToolClients implements AutoCloseable {
     }
 
     /** The standard error, for notices that scripts must not take for output. */
-    PrintStream err() {
+    public PrintStream err() {
         return err;
     }
 
@@ -237,7 +237,7 @@ final class KafkaToolClients implements AutoCloseable {
     }
 
     /** Waits for a result of Kafka's admin client, and rethrows its KafkaException. */
-    static <T> T await(KafkaFuture<T> future) {
+    public static <T> T await(KafkaFuture<T> future) {
         try {
             return future.toCompletionStage().toCompletableFuture().join();
         } catch (CompletionException e) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param settings the Kafka client settings, from a file and from options
  * @param notes messages for the user; more are added when the command line is translated to a Lograft command
  */
-record KafkaToolCommandLine(
+public record KafkaToolCommandLine(
         String tool,
         Map<String, List<String>> options,
         List<String> positionals,
@@ -47,12 +47,12 @@ record KafkaToolCommandLine(
             "record-size",
             "throughput");
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return options.containsKey(name);
     }
 
     /** The values given for any of these names, which mean the same. */
-    List<String> all(String... names) {
+    public List<String> all(String... names) {
         return Stream.of(names)
                 .flatMap(name -> options.getOrDefault(name, List.of()).stream())
                 .toList();
@@ -74,12 +74,12 @@ record KafkaToolCommandLine(
     }
 
     /** Returns the value of a required option, or throws if it is missing. */
-    String required(String... names) {
+    public String required(String... names) {
         return one(names).orElseThrow(() -> new KafkaToolUsageException(tool + " needs --" + names[0]));
     }
 
     /** Returns the words of an option's comma-separated lists, in lower case. Throws for one that is not allowed. */
-    Set<String> choices(String name, String... allowed) {
+    public Set<String> choices(String name, String... allowed) {
         Set<String> chosen = new HashSet<>();
         for (String list : all(name)) {
             for (String word : list.split(",", -1)) {
@@ -94,7 +94,7 @@ record KafkaToolCommandLine(
     }
 
     /** Returns which of these actions is given. Throws unless there is exactly one. */
-    String action(String... names) {
+    public String action(String... names) {
         List<String> given = Stream.of(names).filter(this::has).toList();
         if (given.size() != 1) {
             throw new KafkaToolUsageException(tool + " needs exactly one of --" + String.join(", --", names));
@@ -106,7 +106,7 @@ record KafkaToolCommandLine(
      * If this option is present, drops the harmless ones with a note. They must neither restrict the command nor
      * request a change.
      */
-    void ignoreWith(String option, String... harmless) {
+    public void ignoreWith(String option, String... harmless) {
         for (String name : harmless) {
             if (has(option) && options.remove(name) != null) {
                 notes.add("--" + name + " ignored: it has no effect with --" + option);
@@ -115,7 +115,7 @@ record KafkaToolCommandLine(
     }
 
     /** Rejects all options except the action, the common options and these. */
-    void allowOnly(String action, String... allowed) {
+    public void allowOnly(String action, String... allowed) {
         for (String name : options.keySet()) {
             if (!name.equals(action)
                     && !COMMON_OPTIONS.contains(name)
@@ -127,7 +127,7 @@ record KafkaToolCommandLine(
     }
 
     /** Refuses a line with more than one of these. */
-    void atMostOne(String... names) {
+    public void atMostOne(String... names) {
         List<String> given = Stream.of(names).filter(this::has).toList();
         if (given.size() > 1) {
             throw new KafkaToolUsageException("--" + String.join(" and --", given) + " exclude each other");

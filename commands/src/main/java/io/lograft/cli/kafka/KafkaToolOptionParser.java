@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Declares and parses the options of one Kafka-compatible tool. It accepts {@code --name value}, {@code --name=value},
  * a single dash, and any unambiguous prefix of a name. Pure; built once, and not changed afterwards.
  */
-final class KafkaToolOptionParser {
+public final class KafkaToolOptionParser {
     static final String NO_CONTROLLERS = "give the address of a broker by --bootstrap-server";
 
     private enum Kind {
@@ -39,26 +39,26 @@ final class KafkaToolOptionParser {
     private String wordsOption;
 
     /** Creates a parser with the options that all tools share. */
-    KafkaToolOptionParser(String tool) {
+    public KafkaToolOptionParser(String tool) {
         this.tool = tool;
         flags("help");
         values("bootstrap-server", "zookeeper", "command-config");
     }
 
-    KafkaToolOptionParser flags(String... names) {
+    public KafkaToolOptionParser flags(String... names) {
         return add(new Option(Kind.FLAG, false, null), names);
     }
 
-    KafkaToolOptionParser values(String... names) {
+    public KafkaToolOptionParser values(String... names) {
         return add(new Option(Kind.VALUE, false, null), names);
     }
 
-    KafkaToolOptionParser optionalValues(String... names) {
+    public KafkaToolOptionParser optionalValues(String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, false, null), names);
     }
 
     /** Adds options that have no meaning here, and nothing is lost without them. */
-    KafkaToolOptionParser ignored(String why, String... names) {
+    public KafkaToolOptionParser ignored(String why, String... names) {
         return add(new Option(Kind.OPTIONAL_VALUE, false, why), names);
     }
 
@@ -86,7 +86,7 @@ final class KafkaToolOptionParser {
     }
 
     /** Another name of an option, mostly a former one. */
-    KafkaToolOptionParser alias(String other, String name) {
+    public KafkaToolOptionParser alias(String other, String name) {
         otherNames.put(other, name);
         return add(options.get(name), other);
     }
@@ -99,7 +99,7 @@ final class KafkaToolOptionParser {
     /**
      * Reads a command line; throws {@link KafkaToolUsageException}, with one line for a person, for an unknown option.
      */
-    KafkaToolCommandLine parse(List<String> arguments, KafkaToolLookups lookups) {
+    public KafkaToolCommandLine parse(List<String> arguments, KafkaToolLookups lookups) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         List<String> plain = new ArrayList<>();
         Map<String, List<String>> ignored = new LinkedHashMap<>();

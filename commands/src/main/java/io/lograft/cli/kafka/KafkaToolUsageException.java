@@ -4,12 +4,12 @@ package io.lograft.cli.kafka;
  * Thrown when a Kafka tool's command line is invalid, or uses an unsupported feature. The message is one line for the
  * user.
  */
-final class KafkaToolUsageException extends RuntimeException {
+public final class KafkaToolUsageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean isHelp;
 
-    KafkaToolUsageException(String message) {
+    public KafkaToolUsageException(String message) {
         this(message, false);
     }
 

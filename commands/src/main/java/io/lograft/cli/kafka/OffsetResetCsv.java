@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Reads and writes the CSV that {@code kafka-consumer-groups.sh --export} prints, and {@code --from-file} takes. As in
  * Kafka, a quoted group id has its characters as they are, line breaks too.
  */
-final class OffsetResetCsv {
+public final class OffsetResetCsv {
     private static final String BLANKS = " \\t";
 
     private static final Pattern EMPTY_LINES = Pattern.compile("[" + BLANKS + "\\r\\n]*+");
@@ -23,7 +23,7 @@ final class OffsetResetCsv {
     private static final Pattern LINE = Pattern.compile("(?:(\"(?:[^\"]++|\"\")*+\"|[^,\"\\r\\n\\u00a0\\ufeff]*+),)?"
             + cell("[A-Za-z0-9._-]+") + "," + cell("[0-9]{1,9}") + "," + cell("[0-9]{1,18}") + "(?:[\\r\\n]|\\z)");
 
-    record Row(String group, String topic, int partition, long offset) {}
+    public record Row(String group, String topic, int partition, long offset) {}
 
     private OffsetResetCsv() {}
 
@@ -32,7 +32,7 @@ final class OffsetResetCsv {
     }
 
     /** Parses the rows. A row without a group applies to each group on the command line. */
-    static List<Row> read(String file, String text, List<String> groups) {
+    public static List<Row> read(String file, String text, List<String> groups) {
         Set<Row> rows = new LinkedHashSet<>();
         Set<Row> places = new HashSet<>();
         Matcher cells = LINE.matcher(text);
@@ -75,12 +75,12 @@ final class OffsetResetCsv {
     }
 
     /** Quotes a group id for CSV, if needed. */
-    static String quoted(String group) {
+    public static String quoted(String group) {
         return group.matches("[A-Za-z0-9._-]+") ? group : '"' + group.replace("\"", "\"\"") + '"';
     }
 
     /** Prints exported lines. Only a terminal gets control characters escaped, because they could control it. */
-    static void print(PrintStream out, String lines) {
+    public static void print(PrintStream out, String lines) {
         if (Terminal.isStdoutTerminal()) {
             out.print(lines);
         } else {

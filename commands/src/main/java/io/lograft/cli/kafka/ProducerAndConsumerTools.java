@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  * Implements Kafka's console producer, console consumer and two perf test scripts, by translating their command lines
  * into Lograft's commands. Pure.
  */
-final class ProducerAndConsumerTools {
+public final class ProducerAndConsumerTools {
     private static final KafkaToolOptionParser PRODUCER = new KafkaToolOptionParser("kafka-console-producer.sh")
             .values("topic", "property", "reader-config", "command-property", "request-required-acks")
             .optionalValues("compression-codec")
@@ -187,7 +187,7 @@ final class ProducerAndConsumerTools {
         };
     }
 
-    static Optional<String> group(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
+    public static Optional<String> group(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
         Optional<String> setting = consumer.take("group.id").filter(id -> !id.isEmpty());
         Optional<String> option = line.one("group");
         if (option.isPresent() && setting.isPresent() && !option.equals(setting)) {
@@ -217,7 +217,7 @@ final class ProducerAndConsumerTools {
         return reset.equals("earliest") && !line.has("offset");
     }
 
-    static ConsoleConsumerFormatter format(KafkaToolCommandLine line, KafkaToolLookups lookups) {
+    public static ConsoleConsumerFormatter format(KafkaToolCommandLine line, KafkaToolLookups lookups) {
         line.one("formatter")
                 .filter(name -> !FORMATTERS.contains(name.substring(name.lastIndexOf('.') + 1)))
                 .ifPresent(name -> {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * Implements {@code kafka-transactions.sh}. It uses Kafka's admin client, because it shows producers as Kafka's
  * protocol describes them.
  */
-final class TransactionTool {
+public final class TransactionTool {
     private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-transactions.sh")
             .withSubcommand()
             .values("transactional-id", "duration-filter", "transactional-id-pattern", "topic", "partition")
@@ -150,7 +150,7 @@ final class TransactionTool {
     }
 
     /** Fails at once for an unknown partition, whose leader Kafka's client would look for until its timeout. */
-    static void checkExists(Admin admin, TopicPartition partition) {
+    public static void checkExists(Admin admin, TopicPartition partition) {
         String topic = partition.topic();
         int count = await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
                 .partitions()
@@ -173,7 +173,7 @@ final class TransactionTool {
         return number(line, name, 0, Integer.MAX_VALUE).map(Long::intValue);
     }
 
-    static Optional<Long> number(KafkaToolCommandLine line, String name, long min, long max) {
+    public static Optional<Long> number(KafkaToolCommandLine line, String name, long min, long max) {
         return line.one(name).map(text -> {
             try {
                 long number = Long.parseLong(text.strip());

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
  * @param work direct client calls, which run first
  * @param steps Lograft commands, run in order; a failed one does not stop the others
  */
-record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> steps) {
+public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> steps) {
     /** Work that no command of ours does. */
-    interface Work {
+    public interface Work {
         Work NONE = (clients, out) -> {};
 
         /** Prints as Kafka's tool does; throws {@link io.lograft.cli.CliFailure}, or what its clients throw. */
@@ -75,7 +75,7 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
         return new TranslatedKafkaCommand(line, Work.NONE, steps);
     }
 
-    static TranslatedKafkaCommand by(KafkaToolCommandLine line, Work work) {
+    public static TranslatedKafkaCommand by(KafkaToolCommandLine line, Work work) {
         return new TranslatedKafkaCommand(line, work, List.of());
     }
 

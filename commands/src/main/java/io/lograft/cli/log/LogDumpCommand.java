@@ -55,8 +55,9 @@ final class LogDumpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CliContext context = CliContext.of(spec);
+        DumpedTypes added = context.catalog().dumpedTypes();
         try {
-            if (LogDump.run(options(context), context.catalog().dumpedTypes().all(), context.out()) > 0) {
+            if (LogDump.run(options(context), added.files(), added.topics(), context.out()) > 0) {
                 throw new CliFailure("CORRUPT_LOG", "damage was found; see the problems above");
             }
             return 0;

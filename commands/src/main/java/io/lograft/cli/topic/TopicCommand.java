@@ -1,6 +1,5 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -252,7 +251,9 @@ public final class TopicCommand extends ParentOnlyCommand {
                                         "note: records with a key may now go to a different partition than earlier records"
                                                 + " with that key");
                     })
-                    .then(() -> context.catalog().partitionWarnings().forEach(warning -> warning.print(context, cluster.admin(), name)));
+                    .then(() -> context.catalog()
+                            .partitionWarnings()
+                            .forEach(warning -> warning.print(context, cluster.admin(), name)));
         }
     }
 

@@ -93,6 +93,7 @@ final class MessageParsingTest {
                 "client/node/src",
                 "broker-node/inspection/src/main/resources/console",
                 "options/mirrors/src/main/resources/console",
+                "options/queues/src/main/resources/console",
                 "options/remote-storage/src/main/resources/console",
                 "options/schemas/src/main/resources/console")) {
             try (Stream<Path> files = Files.walk(Shell.ROOT.resolve(folder))) {

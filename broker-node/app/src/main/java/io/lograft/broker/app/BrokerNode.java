@@ -169,13 +169,13 @@ public final class BrokerNode implements AutoCloseable {
         GrpcServiceFactory.Parts parts = serviceParts(reading.resolver());
         partitions = new ProduceAndFetchServices(
                 parts, loops, hooks.tieredReads(), hooks.tieredReads(), hooks::produceValidation);
-        CoordinatorServices coordinators =
-                new CoordinatorServices(parts, partitions, loops.queue(), security::mayCopyDeadLetters);
+        CoordinatorServices coordinators = new CoordinatorServices(parts, partitions);
         EmbeddedClientWiring ownClients = new EmbeddedClientWiring(parts, security, this::ownAddress);
         BrokerCore core = new BrokerCore(
                 parts,
                 partitions,
                 coordinators,
+                loops.fetch(),
                 security,
                 endpoints,
                 ownClients.clients(),
@@ -222,6 +222,7 @@ public final class BrokerNode implements AutoCloseable {
                 endpoints,
                 hooks.produceValidation(),
                 hooks.restEncoders(),
+                hooks.restRoutes(),
                 member.loop().clock());
         new ClusterProbeWiring(parts, rest, hooks).addTo(lifecycle, member.loop());
         new MonitoringWiring(
@@ -230,6 +231,7 @@ public final class BrokerNode implements AutoCloseable {
                         coordinators,
                         security,
                         hooks.lostSchemaIds(),
+                        hooks.backlogSources(),
                         member.repairs(),
                         new HealthObserverWiring(config, member, security, compactions)
                                 .observer(loops, hooks.healthSources()),
@@ -282,9 +284,7 @@ public final class BrokerNode implements AutoCloseable {
         return new GrpcServiceFactory.Threads(
                 member.loop(),
                 threads.networkLoops("fetch", sizing.loops(), member.clocks()),
-                threads.loops("codec", sizing.loops(), member.clocks()),
-                threads.loops("queue", sizing.loops(), member.clocks()),
-                threads.taskLoop("redrive", member.clocks()));
+                threads.loops("codec", sizing.loops(), member.clocks()));
     }
 
     private GrpcServiceFactory.Parts serviceParts(EffectiveSettingResolver resolver) {
@@ -361,7 +361,7 @@ public final class BrokerNode implements AutoCloseable {
             BrokerSettingsAnnouncer announcer)
             throws IOException {
         VoterPortChecker.checkRaftListener(config);
-        kafka.reserve(parts, partitions, coordinators, security, fetchLoops, metrics);
+        kafka.reserve(parts, partitions, coordinators, security, fetchLoops, metrics, hooks.kafkaRequests());
         VoterPortChecker.warnOfStaleVoters(config, grpcPort());
         controller.start(new ControllerNode.Bootstrap(
                 config.metadata().bootstrap(), config.metadata().foundsAlone()));
@@ -422,7 +422,7 @@ public final class BrokerNode implements AutoCloseable {
                 member.clocks()::isTrusted,
                 member.session()::image,
                 config.groups().settings(),
-                GroupFactory::create,
+                (groupId, kind) -> GroupFactory.create(groupId, kind, hooks),
                 security::maySee,
                 config.groups().budget());
         member.registry().watch(created);

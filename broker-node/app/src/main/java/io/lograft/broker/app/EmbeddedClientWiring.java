@@ -52,14 +52,15 @@ final class EmbeddedClientWiring {
             BrokerHooks hooks,
             List<FindingRules> findingRules,
             Consumer<Throwable> fatal) {
-        addSimpleApi(lifecycle, fatal);
+        addSimpleApi(lifecycle, hooks, fatal);
         addConsole(lifecycle, consoleRoutes, hooks, findingRules);
     }
 
-    private void addSimpleApi(BrokerLifecycle lifecycle, Consumer<Throwable> fatal) {
+    private void addSimpleApi(BrokerLifecycle lifecycle, BrokerHooks hooks, Consumer<Throwable> fatal) {
         BrokerSettings settings = parts.settings().atStart();
         LogServiceApi service = new LogServiceApi(
                 clients,
+                hooks.simpleApiQueues(),
                 security.renewalTickets().renewerWith(parts.peers()),
                 limits(settings),
                 security.transport().admission().budgets(),

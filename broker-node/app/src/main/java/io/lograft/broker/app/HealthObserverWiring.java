@@ -28,8 +28,6 @@ record HealthObserverWiring(
                 config.brokerId(), member.session()::image, member.registry(), member.repairs()::damaged, Clock.SYSTEM);
         observer.add(this::observeFronts);
         observer.add(new BlockedLoopObserver("fetches", threads.fetch().all()));
-        observer.add(
-                new BlockedLoopObserver("requests of queues", threads.queue().all()));
         observer.add(this::observeProducers);
         observer.add(new LimitRefusalObserver(
                 List.of(

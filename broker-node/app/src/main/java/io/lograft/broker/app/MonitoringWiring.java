@@ -15,7 +15,6 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
-import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -28,6 +27,7 @@ import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.monitoring.BacklogSource;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
@@ -37,7 +37,6 @@ import io.lograft.broker.monitoring.MetricsHistoryRecorder;
 import io.lograft.broker.monitoring.OpenTransactionMetrics;
 import io.lograft.broker.monitoring.TopicTrafficCounters;
 import io.lograft.broker.monitoring.VoterShortage;
-import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.EffectiveSettingResolver;
@@ -57,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +77,7 @@ final class MonitoringWiring {
     private final TopicTrafficCounters traffic;
     private final EffectiveSettingResolver settings;
     private final LagOffsetFetcher leaders;
-    private final BrokerQueueService queues;
+    private final List<BacklogSource> backlogs;
     private final BlockingTaskPool worker;
     private final FindingsMonitor findings;
     private final OperationsServiceApi service;
@@ -93,6 +93,7 @@ final class MonitoringWiring {
             CoordinatorServices coordinators,
             SecurityWiring security,
             GiveUpRangeHandler.SchemaIds lostSchemaIds,
+            List<BacklogSource> backlogs,
             RepairService repairs,
             BrokerHealthObserver observer,
             Supplier<BrokerStore> ownStore,
@@ -103,7 +104,7 @@ final class MonitoringWiring {
         this.state = parts.state();
         this.metrics = metrics;
         settings = parts.settings();
-        queues = coordinators.queues();
+        this.backlogs = backlogs;
         traffic = new TopicTrafficCounters(parts.registry(), clock.nowMs());
         worker = new BlockingTaskPool("operations", 1, fatal);
         PeerCalls peers = parts.peers();
@@ -149,7 +150,6 @@ final class MonitoringWiring {
                 worker);
         historyService = new HistoryServiceApi(state, history, peers, worker);
         findings.register(metrics);
-        metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.QUEUES.label(), queues::usedBytes);
         metrics.register(
                 Metric.POLICY_VIOLATIONS,
                 () -> policies.violations(state.image()).size());
@@ -236,7 +236,7 @@ final class MonitoringWiring {
                 + authorizer.clients().metrics()
                 + sickBrokers(image)
                 + lags
-                + queues.metrics().join()
+                + backlogs.stream().map(BacklogSource::metrics).collect(Collectors.joining())
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HealthAndMetricsEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }
@@ -253,16 +253,7 @@ final class MonitoringWiring {
         history.recordTraffic(wallMs, traffic.sums(image));
         history.recordLatency(wallMs, metrics.commitMs(0.5), metrics.commitMs(0.99));
         history.recordProcess(wallMs, BrokerProcessInfo.cpuTime(), BrokerProcessInfo.heapUsedBytes());
-        history.recordQueues(
-                wallMs,
-                queues.samples().join().stream()
-                        .map(one -> new MetricsHistoryRecorder.QueueBacklog(
-                                one.queue(),
-                                one.partition().topic(),
-                                one.status().lag(),
-                                one.status().oldestAgeMs(),
-                                one.status().dead()))
-                        .toList());
+        backlogs.forEach(source -> history.recordQueues(wallMs, source.sample()));
         history.recordLags(wallMs, GroupLagCalculator.of(standings(), image, leaders));
     }
 

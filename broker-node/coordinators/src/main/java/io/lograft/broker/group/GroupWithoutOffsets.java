@@ -27,7 +27,8 @@ public interface GroupWithoutOffsets extends Group {
     }
 
     @Override
-    default Optional<GroupReply.Refused> refusalToCommit(GroupRequest.CommitOffsets request, GroupRequest.OffsetCommit offset) {
+    default Optional<GroupReply.Refused> refusalToCommit(
+            GroupRequest.CommitOffsets request, GroupRequest.OffsetCommit offset) {
         throw onlyOfConsumerGroups();
     }
 

@@ -1,9 +1,9 @@
 package io.lograft.broker.group;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.List;
 import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A share group in a broker without queues. It keeps the name taken, and refuses every request of a worker or an
@@ -22,7 +22,8 @@ public final class UnservedShareGroup implements GroupWithoutOffsets {
 
     public static GroupReply.Refused refusal(String groupId) {
         return new GroupReply.Refused(
-                ErrorCode.INVALID_REQUEST, "this broker has no queues, so it cannot serve share group '" + groupId + "'");
+                ErrorCode.INVALID_REQUEST,
+                "this broker has no queues, so it cannot serve share group '" + groupId + "'");
     }
 
     @Override
@@ -35,7 +36,8 @@ public final class UnservedShareGroup implements GroupWithoutOffsets {
         switch ((GroupRecord.OfShareGroup) record) {
             case GroupRecord.ShareEpoch group -> epoch = group.epoch();
             case GroupRecord.ShareMember member ->
-                members.compute(member.memberId(), (id, former) -> member.state().orElse(null));
+                members.compute(
+                        member.memberId(), (id, former) -> member.state().orElse(null));
         }
     }
 

@@ -55,7 +55,7 @@ public record ConsoleQueryParameters(Map<String, String> values) {
     }
 
     /** Lines such as {@code name=value}. Empty lines are ignored. */
-    List<Map.Entry<String, String>> pairs(String name) {
+    public List<Map.Entry<String, String>> pairs(String name) {
         return text(name)
                 .lines()
                 .filter(line -> !line.isBlank())

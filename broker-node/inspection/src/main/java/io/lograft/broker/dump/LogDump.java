@@ -32,10 +32,12 @@ public final class LogDump {
      * Returns the number of problems found. A dump whose output has ended stops, and reports none.
      *
      * @param otherTypes the types of files that the options add
+     * @param topics the internal topics that the options decode
      */
-    public static long run(LogDumpOptions options, List<DumpedFileType> otherTypes, PrintStream stream)
+    public static long run(
+            LogDumpOptions options, List<DumpedFileType> otherTypes, List<DumpedTopic> topics, PrintStream stream)
             throws IOException {
-        LogDumpOutput out = new LogDumpOutput(options, stream);
+        LogDumpOutput out = new LogDumpOutput(options, topics, stream);
         try {
             new LogDump(out, otherTypes).dump(options.path());
             out.summary();

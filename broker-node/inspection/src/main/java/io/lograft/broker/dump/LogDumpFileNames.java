@@ -35,7 +35,6 @@ public final class LogDumpFileNames {
     static final String KAFKA_CLEAN = ".kafka_cleanshutdown";
 
     static final String GROUP_LOG = InternalTopic.OFFSETS.topicName();
-    static final String QUEUE_LOG = InternalTopic.QUEUES.topicName();
 
     private static final int OFFSET_DIGITS = 20;
 

@@ -36,7 +36,7 @@ public record LogDumpOptions(
         return new LogDumpOptions(path, true, fromOffset, toOffset, showsRecords, isJson, isCompacted);
     }
 
-    LogDumpOptions withRecords() {
+    public LogDumpOptions withRecords() {
         return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, true, isJson, isCompacted);
     }
 
@@ -44,7 +44,7 @@ public record LogDumpOptions(
         return new LogDumpOptions(path, isVerifying, from, to, showsRecords, isJson, isCompacted);
     }
 
-    LogDumpOptions asJson() {
+    public LogDumpOptions asJson() {
         return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, true, isCompacted);
     }
 

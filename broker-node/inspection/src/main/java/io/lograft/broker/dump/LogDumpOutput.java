@@ -22,13 +22,15 @@ public final class LogDumpOutput {
     private record Summary(String path, @Json.Flat Counts counts, boolean isGood) {}
 
     private final LogDumpOptions options;
+    private final List<DumpedTopic> topics;
     private final PrintStream out;
     private final List<LogDumpEntry> held = new ArrayList<>();
     private Counts counts = new Counts(0, 0, 0, 0, 0);
     private Counts countsBefore = counts;
     private boolean isHolding;
 
-    LogDumpOutput(LogDumpOptions options, PrintStream out) {
+    LogDumpOutput(LogDumpOptions options, List<DumpedTopic> topics, PrintStream out) {
+        this.topics = topics;
         this.options = options;
         this.out = out;
     }
@@ -40,6 +42,10 @@ public final class LogDumpOutput {
 
     public LogDumpOptions options() {
         return options;
+    }
+
+    List<DumpedTopic> topics() {
+        return topics;
     }
 
     /** Totals of the output so far. */

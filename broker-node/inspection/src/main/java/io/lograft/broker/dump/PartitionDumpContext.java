@@ -87,11 +87,7 @@ record PartitionDumpContext(
         return isOfTopic(LogDumpFileNames.GROUP_LOG);
     }
 
-    boolean isQueueLog() {
-        return isOfTopic(LogDumpFileNames.QUEUE_LOG);
-    }
-
-    private boolean isOfTopic(String topic) {
+    boolean isOfTopic(String topic) {
         String name = LogDumpFileNames.of(directory);
         return LogDumpFileNames.isPartition(name)
                 && LogDumpFileNames.topic(name).equals(topic);

@@ -1,6 +1,5 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.queue.QueueStateDumpFormatter;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.dump.format.BatchDumpFormatter;
@@ -40,6 +39,7 @@ public final class SegmentDump {
     private final LogDumpOptions options;
     private final PartitionDumpContext context;
     private final ConsistencyVerifier checks;
+    private final Optional<DumpedTopic> topicOfOption;
     private String path;
     private long base;
     private DumpedBatch suspect;
@@ -50,6 +50,9 @@ public final class SegmentDump {
         this.options = out.options();
         this.context = context;
         this.checks = checks;
+        this.topicOfOption = out.topics().stream()
+                .filter(topic -> context.isOfTopic(topic.name()))
+                .findFirst();
     }
 
     /** Shows or checks a run of batches in a file that is no segment. They stand alone, and none may be torn. */
@@ -284,8 +287,8 @@ public final class SegmentDump {
             meaning = Optional.of(BatchDumpFormatter.control(record));
         } else if (context.isGroupLog() && record.hasKey()) {
             meaning = Optional.of(group(record));
-        } else if (context.isQueueLog() && record.hasKey()) {
-            meaning = Optional.of(QueueStateDumpFormatter.of(record));
+        } else if (record.hasKey()) {
+            meaning = topicOfOption.map(topic -> topic.fieldsOf(record));
         }
         return BatchDumpFormatter.record(record, sequence, meaning);
     }

@@ -1,11 +1,9 @@
 package io.lograft.broker.report;
 
-import io.lograft.broker.report.queue.QueueFindings;
 import io.lograft.client.Admin;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.client.group.GroupDescription;
-import io.lograft.client.queue.QueueDescription;
 import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.model.Problem;
 import io.lograft.model.ShellCommand;

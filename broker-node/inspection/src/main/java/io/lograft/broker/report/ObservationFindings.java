@@ -43,11 +43,8 @@ final class ObservationFindings {
     private static Optional<ObservationRule> ruleOfCore(Problem kind) {
         return Optional.ofNullable(
                 switch (kind) {
-                    case WRITES_FAILING,
-                            READS_FAILING,
-                            GROUPS_FAILING,
-                            TRANSACTIONS_FAILING,
-                            REQUESTS_FAILING -> ObservationRule.UNSERVED;
+                    case WRITES_FAILING, READS_FAILING, GROUPS_FAILING, TRANSACTIONS_FAILING, REQUESTS_FAILING ->
+                        ObservationRule.UNSERVED;
                     case LEADER_NOT_SERVING -> new ObservationRule(UNSERVED_MIN, "are refused", SEE_LOG);
                     case REMOTE_OBJECT_LOST ->
                         new ObservationRule(

@@ -1,16 +1,10 @@
 package io.lograft.broker.report;
 
-import io.lograft.broker.report.queue.QueueTextFormatter;
-import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
-import io.lograft.client.queue.QueueDescription;
-import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.ShellCommand;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Keeps the consumer group commands from mishandling queues, which the group coordinator lists among its groups. It filters

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Runs dumps and keeps what they print. */
-final class Dumps {
+public final class Dumps {
 
     /** What one printed. */
-    record Result(long problems, List<String> lines) {
-        List<String> kind(String kind) {
+    public record Result(long problems, List<String> lines) {
+        public List<String> kind(String kind) {
             return lines.stream()
                     .filter(line -> line.startsWith(kind + " ") || line.startsWith("{\"kind\":\"" + kind + "\""))
                     .toList();
@@ -27,13 +27,15 @@ final class Dumps {
         return run(path, LogDumpOptions::verifying);
     }
 
-    static Result run(File path, UnaryOperator<LogDumpOptions> options) throws IOException {
+    public static Result run(File path, UnaryOperator<LogDumpOptions> options, DumpedTopic... topics)
+            throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long problems;
         try (PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
             problems = LogDump.run(
                     options.apply(LogDumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))),
                     List.of(),
+                    List.of(topics),
                     out);
         }
         return new Result(

@@ -1,6 +1,5 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.gateway.queue.SimpleApiQueueWorkerSession;
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -101,14 +100,15 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      */
     public LogServiceApi(
             EmbeddedClientFactory clients,
-Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
+            Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             UnservedRequestTracker unserved,
             Consumer<Throwable> fatal) {
-        this(queues,
+        this(
+                queues,
                 new EmbeddedSdkSimpleApiBackend(
                         clients, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
                 renewer,
@@ -119,7 +119,7 @@ Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
     }
 
     private LogServiceApi(
-Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
+            Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
             EmbeddedSdkSimpleApiBackend gateway,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
@@ -342,10 +342,13 @@ Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
 
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
-if (queues.isEmpty()) { return super.work(responses); }
+        if (queues.isEmpty()) {
+            return super.work(responses);
+        }
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
-        SimpleApiQueues.WorkSession session = queues.get().openWork((ServerCallStreamObserver<WorkResponse>) responses, queued);
+        SimpleApiQueues.WorkSession session =
+                queues.get().openWork((ServerCallStreamObserver<WorkResponse>) responses, queued);
         SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
@@ -368,15 +371,26 @@ if (queues.isEmpty()) { return super.work(responses); }
 
     @Override
     public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> response) {
-if (queues.isEmpty()) { super.receiveOne(request, response); return; }
+        if (queues.isEmpty()) {
+            super.receiveOne(request, response);
+            return;
+        }
         Optional<RenewableCaller> user = userIfAclsEnforced();
         Context call = Context.current();
-        run(fetchCalls, request, "", response, memory -> queues.get().receiveOne(request, user, memory, call::isCancelled));
+        run(
+                fetchCalls,
+                request,
+                "",
+                response,
+                memory -> queues.get().receiveOne(request, user, memory, call::isCancelled));
     }
 
     @Override
     public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> response) {
-if (queues.isEmpty()) { super.settleOne(request, response); return; }
+        if (queues.isEmpty()) {
+            super.settleOne(request, response);
+            return;
+        }
         Optional<RenewableCaller> user = userIfAclsEnforced();
         run(publishCalls, request, "", response, memory -> queues.get().settleOne(request, user));
     }

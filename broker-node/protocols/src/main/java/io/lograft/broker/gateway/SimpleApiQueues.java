@@ -1,16 +1,16 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.proto.v1.ReceiveOneRequest;
-import io.lograft.proto.v1.SettleOneResponse;
-import io.lograft.proto.v1.SettleOneRequest;
-import io.lograft.broker.access.RenewableCaller;
 import io.grpc.stub.ServerCallStreamObserver;
-import java.util.function.BooleanSupplier;
-import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.broker.access.RenewableCaller;
 import io.lograft.client.ReadMemory;
-import io.lograft.proto.v1.WorkResponse;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.SettleOneResponse;
 import io.lograft.proto.v1.WorkRequest;
+import io.lograft.proto.v1.WorkResponse;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Serves the simple API's calls for queues, on the threads and within the limits of {@link LogServiceApi}. Thread-safe. */
 public interface SimpleApiQueues {

@@ -57,7 +57,7 @@ public final class SimpleApiRecordConverter {
     }
 
     /** Converts a consumed record, without copying its key and value. */
-    static LogRecord fromSdk(ConsumerRecord record) {
+    public static LogRecord fromSdk(ConsumerRecord record) {
         LogRecord.Builder plain = LogRecord.newBuilder()
                 .setTopic(record.topic())
                 .setPartition(record.partition())

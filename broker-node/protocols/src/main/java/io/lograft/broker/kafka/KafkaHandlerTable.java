@@ -1,15 +1,12 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.kafka.admin.GroupConfigGuard;
-import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
-import java.util.HashMap;
-import io.lograft.broker.kafka.group.ShareGroupDeletion;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.kafka.admin.AlterConfigsHandlers;
 import io.lograft.broker.kafka.admin.AutoTopicCreator;
 import io.lograft.broker.kafka.admin.DescribeConfigsHandler;
+import io.lograft.broker.kafka.admin.GroupConfigGuard;
 import io.lograft.broker.kafka.admin.ListConfigResourcesHandler;
 import io.lograft.broker.kafka.admin.LogDirHandlers;
 import io.lograft.broker.kafka.admin.MetadataCommandBatchFactory;
@@ -34,23 +31,20 @@ import io.lograft.broker.kafka.group.GroupAdminHandlers;
 import io.lograft.broker.kafka.group.GroupOffsetHandlers;
 import io.lograft.broker.kafka.group.KafkaConsumerHeartbeatHandler;
 import io.lograft.broker.kafka.group.OffsetDeletionHandler;
+import io.lograft.broker.kafka.group.ShareGroupDeletion;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.produce.DescribeProducersHandler;
 import io.lograft.broker.kafka.produce.InitProducerIdHandler;
 import io.lograft.broker.kafka.produce.ProduceHandler;
 import io.lograft.broker.kafka.security.AclHandlers;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
 import io.lograft.broker.kafka.security.QuotaHandlers;
 import io.lograft.broker.kafka.security.ScramCredentialHandlers;
-import io.lograft.broker.kafka.share.ShareFetchAndAckHandlers;
-import io.lograft.broker.kafka.share.ShareGroupOffsetAdminHandlers;
-import io.lograft.broker.kafka.share.ShareHeartbeatAndDescribeHandlers;
 import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
 import io.lograft.broker.kafka.transaction.TransactionalProducerHandlers;
 import io.lograft.broker.kafka.transaction.TxnOffsetCommitHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
-import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.LocalReplicaDescriber;
@@ -69,6 +63,7 @@ import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -185,11 +180,14 @@ public final class KafkaHandlerTable {
     }
 
     public KafkaHandlerTable addConfigs(
-            TopicAdminService topics,
-            DynamicConfigService changes,
-            EffectiveSettingResolver sources) {
-        AlterConfigsHandlers settings =
-                new AlterConfigsHandlers(cluster, topics, batches, changes, sources, (caller, change, submission) -> groupConfigGuard.change(caller, change, submission));
+            TopicAdminService topics, DynamicConfigService changes, EffectiveSettingResolver sources) {
+        AlterConfigsHandlers settings = new AlterConfigsHandlers(
+                cluster,
+                topics,
+                batches,
+                changes,
+                sources,
+                (caller, change, submission) -> groupConfigGuard.change(caller, change, submission));
         handlers.put(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(cluster, sources));
         handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster));
         handlers.put(ApiKeys.ALTER_CONFIGS, settings::replace);

@@ -113,7 +113,7 @@ public final class KafkaRequestDispatcher {
         long startNs = System.nanoTime();
         try {
             if (caller.authorizer().mode() != SecurityMode.OPEN) {
-                new KafkaRequestAuthorizer(call).apply(addedRules);
+                new KafkaRequestAuthorizer(call, addedRules).apply();
             }
             KafkaQuotaCharger.charge(call, cluster);
             AuthorizedOperationsReporter.addIfRequested(call);

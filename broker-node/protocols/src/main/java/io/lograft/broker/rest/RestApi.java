@@ -1,10 +1,8 @@
 package io.lograft.broker.rest;
 
-import java.util.List;
-import java.util.stream.Stream;
-import static io.lograft.broker.rest.RestApiRoute.post;
 import static io.lograft.broker.rest.RestApiRoute.get;
-import io.lograft.broker.rest.queue.RestQueueEndpoints;
+import static io.lograft.broker.rest.RestApiRoute.post;
+
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
@@ -30,9 +28,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The API of the {@code rest://} listener: its routes, its senders and the form of its errors. Thread-safe. */
 public final class RestApi implements HttpApi {
@@ -65,12 +65,13 @@ public final class RestApi implements HttpApi {
             Senders senders,
             InProcessGrpcInvoker services,
             RestWriteEndpoints writes,
-List<RestApiRoute> addedRoutes,
+            List<RestApiRoute> addedRoutes,
             BrokerResourcePools budgets) {
         this.authorizer = authorizer;
         this.senders = senders;
         this.services = services;
-        this.routes = Stream.concat(routesOfRecords(writes), addedRoutes.stream()).toList();
+        this.routes =
+                Stream.concat(routesOfRecords(writes), addedRoutes.stream()).toList();
         this.budgets = budgets;
     }
 
@@ -82,14 +83,22 @@ List<RestApiRoute> addedRoutes,
                 get("ListTopics", "/topics", "", RestTopicEndpoints::topics),
                 get("DescribeTopic", "/topics/{topic}", "", RestTopicEndpoints::topic),
                 post("WriteBatch", "/topics/{topic}", RestWriteEndpoints.PARAMETERS, writes::batch),
-                post("WriteBody", "/topics/{topic}/records",
-                        "key partition header keep_header timestamp deliver_at split " + RestWriteEndpoints.PARAMETERS, writes::body)
+                post(
+                                "WriteBody",
+                                "/topics/{topic}/records",
+                                "key partition header keep_header timestamp deliver_at split "
+                                        + RestWriteEndpoints.PARAMETERS,
+                                writes::body)
                         .ignoringForeignParameters(),
                 get("ListPartitions", "/topics/{topic}/partitions", "", RestTopicEndpoints::partitions),
                 get("DescribePartition", partition, "", RestTopicEndpoints::partition),
                 post("WritePartitionBatch", partition, RestWriteEndpoints.PARAMETERS, writes::batch),
                 get("DescribeOffsets", partition + "/offsets", "", RestTopicEndpoints::offsets),
-                get("Read", partition + "/records", "offset timeout max_bytes max_records format", RestRecordReader::records));
+                get(
+                        "Read",
+                        partition + "/records",
+                        "offset timeout max_bytes max_records format",
+                        RestRecordReader::records));
     }
 
     List<RestApiRoute> routes() {

@@ -11,7 +11,12 @@ import java.util.Set;
  * @param ignoresForeignParameters true for the route of webhooks, whose senders add parameters of their own to the address
  */
 public record RestApiRoute(
-        String label, String method, String path, Set<String> parameters, boolean ignoresForeignParameters, Endpoint endpoint) {
+        String label,
+        String method,
+        String path,
+        Set<String> parameters,
+        boolean ignoresForeignParameters,
+        Endpoint endpoint) {
     /** Serves a request on a thread that may block. */
     public interface Endpoint {
         WebResponse serve(RestRequestContext call);

@@ -15,6 +15,7 @@ import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.UnservedShareGroup;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
@@ -22,15 +23,11 @@ import io.lograft.broker.group.runtime.LogStartLookup;
 import io.lograft.broker.group.runtime.PeerLogStartLookup;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.service.MissingOffsetResolver;
-import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
-import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
-import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.DynamicConfigService;
@@ -74,6 +71,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -91,7 +89,7 @@ public final class ServedBroker implements AutoCloseable {
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final List<Submitted> submitted = new ArrayList<>();
-    private final ScriptedQueues queues = new ScriptedQueues();
+    private final Option option;
     private final KafkaRequestDispatcher service;
     private GroupCoordinatorRuntime coordinators;
     private LeaderReadinessGate leaderWaits = LeaderReadinessGate.NONE;
@@ -101,6 +99,33 @@ public final class ServedBroker implements AutoCloseable {
 
     /** A command of a request about topics, with the time that it was given. */
     public record Submitted(MetadataCommand command, long timeoutMs) {}
+
+    /** What an option adds to the broker. */
+    public interface Option {
+        Option NONE = (table, parts) -> {};
+
+        void addTo(KafkaHandlerTable table, Parts parts);
+
+        default Group shareGroup(String groupId) {
+            return new UnservedShareGroup(groupId);
+        }
+    }
+
+    /** The services on which an option builds. */
+    public record Parts(
+            GroupCoordinatorService groups,
+            Supplier<ClusterImage> image,
+            EffectiveSettingResolver settings,
+            TopicAdminService topics) {}
+
+    public ServedBroker(Option option) {
+        this(64 << 20, option);
+    }
+
+    public ServedBroker(long memoryBytes, Option option) {
+        this.option = option;
+        service = service(memoryBytes, FetchBatchSource.LOCAL, SecurityMode.OPEN);
+    }
 
     public ServedBroker() {
         this(64 << 20);
@@ -113,10 +138,12 @@ public final class ServedBroker implements AutoCloseable {
 
     /** Its fetches read from this source. */
     public ServedBroker(long memoryBytes, FetchBatchSource source) {
+        option = Option.NONE;
         service = service(memoryBytes, source, SecurityMode.OPEN);
     }
 
     public ServedBroker(SecurityMode mode) {
+        option = Option.NONE;
         service = service(64 << 20, FetchBatchSource.LOCAL, mode);
     }
 
@@ -131,10 +158,6 @@ public final class ServedBroker implements AutoCloseable {
 
     public void findLogStartsBy(LogStartLookup lookup) {
         logStarts = lookup;
-    }
-
-    public ScriptedQueues queues() {
-        return queues;
     }
 
     /** The memory of the read cache that answers hold. */
@@ -160,7 +183,7 @@ public final class ServedBroker implements AutoCloseable {
                 () -> true,
                 metadata::image,
                 GroupCoordinatorSettings.DEFAULT,
-                ServedBroker::group,
+                this::group,
                 (reader, topic) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
@@ -214,18 +237,9 @@ public final class ServedBroker implements AutoCloseable {
                         broker.reader(new Cluster(), source),
                         new LeaderOffsetLookup(broker.registry(), this::leadership, barrier, broker.loop()),
                         broker.loops())
-                .addCoordinators(
-                        groups,
-                        new ShareGroupService(groups, queues),
-                        transactionCoordination,
-                        () -> CompletableFuture.completedFuture(7L))
+                .addCoordinators(groups, transactionCoordination, () -> CompletableFuture.completedFuture(7L))
                 .addTopics(topics, settings, true)
-                .addConfigs(
-                        topics,
-                        new DynamicConfigService(metadata::submit),
-                        settings,
-                        new DeadLetterTopicAuthorizer(
-                                new DeadLetterTopicProvisioner(metadata::image, settings, topics), queues))
+                .addConfigs(topics, new DynamicConfigService(metadata::submit), settings)
                 .addClusterAdmin(
                         new PartitionAdminService(state, metadata::submit),
                         new QuorumDescriber(
@@ -233,6 +247,7 @@ public final class ServedBroker implements AutoCloseable {
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         new FuzzedDirectories())
                 .addSecurity(new UserAclQuotaChangeService(metadata::submit));
+        option.addTo(handlers, new Parts(groups, metadata::image, settings, topics));
         return new KafkaRequestDispatcher(
                 handlers,
                 new KafkaChannelInitializer(
@@ -327,11 +342,11 @@ public final class ServedBroker implements AutoCloseable {
                 partition.equals(FuzzedBroker.LED) ? leaderEpoch : FuzzedBroker.LEADER_EPOCH);
     }
 
-    private static Group group(String groupId, GroupKind kind) {
+    private Group group(String groupId, GroupKind kind) {
         return switch (kind) {
             case CLASSIC -> new ClassicGroup(groupId);
             case CONSUMER -> new ConsumerGroup(groupId);
-            case SHARE -> new ShareGroup(groupId);
+            case SHARE -> option.shareGroup(groupId);
         };
     }
 

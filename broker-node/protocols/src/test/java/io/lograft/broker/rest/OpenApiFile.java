@@ -8,6 +8,7 @@ import io.lograft.broker.text.JsonTrees;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The OpenAPI file, as a judge of what the routes take and give. */
 final class OpenApiFile {
@@ -17,6 +18,29 @@ final class OpenApiFile {
 
     static JsonNode operation(RestApiRoute route) {
         return child(ROOT, "paths", route.path(), route.method().toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the method and the path of each operation. */
+    static Stream<String> operations() {
+        return child(ROOT, "paths")
+                .propertyStream()
+                .flatMap(path -> path.getValue()
+                        .propertyStream()
+                        .map(Map.Entry::getKey)
+                        .map(method -> method.toUpperCase(Locale.ROOT) + " " + path.getKey()));
+    }
+
+    static void assertHasParametersOf(RestApiRoute route) {
+        JsonNode operation = operation(route);
+        JsonNode parameters = operation.path("parameters");
+
+        assertThat(JsonTrees.text(operation.get("operationId"))).isEqualTo(route.label());
+        assertThat(parameters
+                        .valueStream()
+                        .map(OpenApiFile::child)
+                        .filter(parameter -> JsonTrees.text(parameter.get("in")).equals("query"))
+                        .map(parameter -> JsonTrees.text(parameter.get("name"))))
+                .containsExactlyInAnyOrderElementsOf(route.parameters());
     }
 
     /** Follows the names, and each reference on the way. */

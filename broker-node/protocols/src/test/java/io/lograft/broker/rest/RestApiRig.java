@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
 /**
@@ -63,6 +62,7 @@ abstract class RestApiRig {
     int countedViolations;
     boolean isCutOff;
     boolean hasLeft;
+    List<RestApiRoute> routes;
     HttpRouter router = routerOf(log, RestApi.WRITE_ACCEPT_TIMEOUT);
 
     @AfterEach
@@ -82,16 +82,34 @@ abstract class RestApiRig {
                 new RestApi.Senders(
                         request -> CallerIdentity.anonymous("127.0.0.1"),
                         request -> request.header("Host").isEmpty()),
-                new InProcessGrpcInvoker(
-                        List.of(service, log.metadata()), new RpcAccessRules(), () -> isCutOff, feedingMax),
+                new InProcessGrpcInvoker(List.of(service, log.metadata()), accessRules(), () -> isCutOff, feedingMax),
                 new RestWriteEndpoints(
                         new RestRecordValidator(name -> topic, () -> barrier.get(), new MarkedValues(), Clock.SYSTEM),
                         (caller, schema, typeName) -> json -> encode(schema + typeName, json),
                         skipped),
+                addedRoutes(),
                 budgets);
-        HttpRouter routes = new HttpRouter(api, authorizer.requests(), budgets);
-        api.addTo(routes);
-        return routes;
+        HttpRouter created = new HttpRouter(api, authorizer.requests(), budgets);
+        api.addTo(created);
+        routes = api.routes();
+        return created;
+    }
+
+    /** The routes of the option that a subclass tests. It runs before the subclass's fields are set. */
+    List<RestApiRoute> addedRoutes() {
+        return List.of();
+    }
+
+    /** The same for the rules of the simple API's methods. */
+    RpcAccessRules accessRules() {
+        return new RpcAccessRules();
+    }
+
+    final void assertPagesAreRefused(String header) {
+        for (RestApiRoute route : routes) {
+            assertRefused(
+                    ask(route.method() + " " + route.path().replaceAll("\\{\\w+}", "0"), "", header), 403, "web pages");
+        }
     }
 
     /** Every schema takes objects, and marks them with a # and its name. */
@@ -160,7 +178,7 @@ abstract class RestApiRig {
         WebResponse response = router.serve(new WebRequest(
                 words[0], words[1], byName, body, new WebRequest.Link(here, here, Optional.empty(), () -> hasLeft)));
         response.onEnd().run();
-        Stream.of(RestApiRoute.values())
+        routes.stream()
                 .filter(route -> line.matches(
                         route.method() + " " + route.path().replaceAll("\\{\\w+}", "[^/?]+") + "/?(\\?.*)?"))
                 .forEach(route -> OpenApiFile.assertDescribes(route, response));

@@ -45,8 +45,6 @@ final class RestBodyFormsTest extends RestApiRig {
     @Test
     void aMessageQuotesTheBodyInItsOwnCharacters() {
         assertRefused(ask("POST /topics/t", "{'records':[{'größe':1}]}", JSON), 400, "/records/0/größe is");
-        assertRefused(ask("POST /queues/q/settle", "{'größe':1}"), 400, "unknown parameter 'größe'");
-        assertRefused(ask("POST /queues/q/settle", "{'gr\\u00f6\\u00dfe':1}"), 400, "unknown parameter 'größe'");
         assertRefused(ask(POST + "?split=elements", "[“a”]"), 400, "“a”");
     }
 

@@ -8,24 +8,15 @@ import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.broker.text.JsonTrees;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
-import io.lograft.proto.v1.ReceiveOneRequest;
-import io.lograft.proto.v1.SettleOneRequest;
-import io.lograft.proto.v1.WorkAction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -143,13 +134,6 @@ final class RestRequestsTest extends RestApiRig {
                 + "[{'key':'raw','value':'/g==','value_format':'binary'}]");
 
         assertThat(ask(READ + "&format=text", "").body()).contains(fields);
-        assertThat(ask("POST /queues/q/receive?format=text", "").body()).contains(fields);
-    }
-
-    @Test
-    void aWorkerMayAskWithoutWaiting() {
-        assertThat(ask("POST /queues/q/receive?timeout=0", "").status()).isEqualTo(204);
-        assertThat(((ReceiveOneRequest) log.requests.getFirst()).getMaxWaitMs()).isOne();
     }
 
     @Test
@@ -270,9 +254,6 @@ final class RestRequestsTest extends RestApiRig {
             GET /topics/absent                                      | 404 | 40401
             GET /topics/t/partitions/2                              | 404 | 40402
             GET /topics/t/partitions/1/offsets                      | 503 | no leader of t-1
-            POST /queues/q/settle?action=ack                        | 400 | receipt is missing
-            POST /queues/q/settle?receipt=r                         | 400 | action must be
-            GET /queues/q/receive                                   | 405 | only POST
             POST /consumers/g                                       | 404 | no such route
             """)
     void aWrongRequestNamesItsMistake(String line, int status, String cause) {
@@ -319,10 +300,7 @@ final class RestRequestsTest extends RestApiRig {
                 "Sec-Fetch-Site: same-site"
             })
     void aWebPageReachesNoRoute(String header) {
-        for (RestApiRoute route : RestApiRoute.values()) {
-            assertRefused(
-                    ask(route.method() + " " + route.path().replaceAll("\\{\\w+}", "0"), "", header), 403, "web pages");
-        }
+        assertPagesAreRefused(header);
     }
 
     @Test
@@ -362,11 +340,9 @@ final class RestRequestsTest extends RestApiRig {
                 LogRecord.newBuilder()
                         .setValue(ByteString.copyFrom(new byte[RestApi.RENDERED_BYTES_MAX]))
                         .build());
-        for (String line : List.of(READ, "POST /queues/q/receive")) {
-            WebResponse refused = ask(line, "");
-            assertThat(refused.status()).isEqualTo(413);
-            assertThat(refused.body()).contains("the record at offset 0");
-        }
+        WebResponse refused = ask(READ, "");
+        assertThat(refused.status()).isEqualTo(413);
+        assertThat(refused.body()).contains("the record at offset 0");
     }
 
     @Test
@@ -403,55 +379,6 @@ final class RestRequestsTest extends RestApiRig {
     }
 
     @Test
-    void aQueueTakesItsParametersFromTheQueryOrTheBody() {
-        assertThat(ask("POST /queues/a%2Fb+c/receive?timeout=9", "{'topic':['t','u']}")
-                        .status())
-                .isEqualTo(204);
-        log.records.add(LogRecord.getDefaultInstance());
-        assertThat(ask("POST /queues/q/receive", "").body()).startsWith(quoted("{'receipt':'held','attempt':1,"));
-        assertThat(ask("POST /queues/q/settle?action=retry", "{'receipt':'held','pause_ms':5}")
-                        .status())
-                .isEqualTo(200);
-        assertThat(ask("POST /queues/q/settle?action=ack&receipt=old", "").status())
-                .isEqualTo(409);
-
-        assertThat(log.requests)
-                .contains(
-                        ReceiveOneRequest.newBuilder()
-                                .setQueue("a/b+c")
-                                .addTopics("t")
-                                .addTopics("u")
-                                .setMaxWaitMs(9)
-                                .build(),
-                        SettleOneRequest.newBuilder()
-                                .setQueue("q")
-                                .setReceipt("held")
-                                .setAction(WorkAction.WORK_ACTION_RETRY)
-                                .setPauseMs(5)
-                                .build());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"Größe 😀", "Gr\\u00f6ße \\ud83d\\ude00"})
-    void aReasonInTheBodyKeepsItsCharacters(String sent) {
-        ask("POST /queues/q/settle", "{'receipt':'held','action':'reject','reason':'" + sent + "'}");
-
-        assertThat(log.requests)
-                .singleElement()
-                .extracting(request -> ((SettleOneRequest) request).getReason())
-                .isEqualTo("Größe 😀");
-    }
-
-    /** The simple API then releases the record, which would otherwise wait for its lease to end. */
-    @Test
-    @Timeout(60)
-    void aWorkerThatLeavesCancelsItsCall() {
-        hasLeft = true;
-
-        assertThat(ask("POST /queues/endless/receive", "").status()).isEqualTo(204);
-    }
-
-    @Test
     void requestsAndTheirFailuresAreCounted() {
         ask("POST /topics/t/records", "x");
         ask("POST /topics/t/records?key=DISK_FULL", "x");
@@ -465,37 +392,25 @@ final class RestRequestsTest extends RestApiRig {
     void theOpenApiFileIsServedAndHasTheRoutesAndLimits() {
         assertThat(ask("GET /openapi.json", "").body())
                 .contains(RestApi.BODY_BYTES_MAX + " bytes", RestProduceRecords.ITEMS_MAX + " records");
-        assertThat(OpenApiFile.child(OpenApiFile.ROOT, "paths")
-                        .propertyStream()
-                        .flatMap(path -> path.getValue()
-                                .propertyStream()
-                                .map(Map.Entry::getKey)
-                                .map(method -> method.toUpperCase(Locale.ROOT) + " " + path.getKey())))
-                .containsExactlyElementsOf(Stream.of(RestApiRoute.values())
+        assertThat(OpenApiFile.operations().filter(operation -> !operation.contains(" /queues/")))
+                .containsExactlyElementsOf(routes.stream()
                         .map(route -> route.method() + " " + route.path())
                         .toList());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void theOpenApiFileHasTheParametersOfEachRoute(RestApiRoute route) {
-        JsonNode operation = OpenApiFile.operation(route);
-        JsonNode parameters = operation.path("parameters");
-
-        assertThat(JsonTrees.text(operation.get("operationId"))).isEqualTo(route.label());
-        assertThat(parameters
-                        .valueStream()
-                        .map(OpenApiFile::child)
-                        .filter(parameter -> JsonTrees.text(parameter.get("in")).equals("query"))
-                        .map(parameter -> JsonTrees.text(parameter.get("name"))))
-                .containsExactlyInAnyOrderElementsOf(route.parameters());
+    @Test
+    void theOpenApiFileHasTheParametersOfEachRoute() {
+        routes.forEach(OpenApiFile::assertHasParametersOf);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"JSON", "BINARY"})
     void theExamplesOfTheOpenApiFileAreWritten(RestEmbeddedFormat format) {
         JsonNode content = OpenApiFile.child(
-                OpenApiFile.operation(RestApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
+                OpenApiFile.child(OpenApiFile.ROOT, "paths", "/topics/{topic}", "post"),
+                "requestBody",
+                "content",
+                format.mediaType());
 
         OpenApiFile.assertFits(OpenApiFile.child(content, "schema"), content.get("example"));
         assertThat(ask("POST /topics/t", content.get("example").toString(), "Content-Type: " + format.mediaType())

@@ -2,6 +2,7 @@ package io.lograft.broker.fuzz;
 
 import io.lograft.broker.dump.LogDump;
 import io.lograft.broker.dump.LogDumpOptions;
+import io.lograft.broker.dump.queue.QueueStateDumpFormatter;
 import io.lograft.broker.log.io.DiskFault;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -67,7 +68,7 @@ public final class DumpFuzz {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, false, StandardCharsets.UTF_8);
         try {
-            LogDump.run(options, List.of(), out);
+            LogDump.run(options, List.of(), List.of(new QueueStateDumpFormatter.Log()), out);
         } catch (IOException refused) {
             FuzzChecks.check(!DiskFault.describe(refused).isBlank(), "a refusal without a reason: " + refused);
         }

@@ -1,6 +1,5 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.gateway.queue.SimpleApiQueueClient;
 import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.HeapAccount;
@@ -8,6 +7,7 @@ import io.lograft.broker.budget.MemoryPlan;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.broker.gateway.queue.SimpleApiQueueClient;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.Credentials;
 import io.lograft.client.ProducerRecord;
@@ -47,8 +47,8 @@ public final class LogServiceFuzz {
             try (LogServiceApi service = new LogServiceApi(
                     new EverythingGoes(),
                     Optional.of(new SimpleApiQueueClient(user -> {
-        throw new AssertionError("no queue is used here");
-    })),
+                        throw new AssertionError("no queue is used here");
+                    })),
                     tickets -> CompletableFuture.completedFuture(null),
                     MemoryPlan.ofHeap(128 << 20).simpleApi(),
                     BUDGETS,

@@ -32,7 +32,7 @@ public final class KafkaRequestFuzz {
         logger.setAdditive(false);
         try {
             FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
-                try (ServedBroker broker = new ServedBroker()) {
+                try (ServedBroker broker = new ServedBroker(new ScriptedQueues())) {
                     ByteBuf frame = Unpooled.buffer(4 + input.length)
                             .writeInt(input.length)
                             .writeBytes(input);
@@ -63,7 +63,7 @@ public final class KafkaRequestFuzz {
 
     /** An ordinary request of each kind, in the oldest and in the newest version. */
     public static void seeds(Sink sink) throws IOException {
-        try (ServedBroker broker = new ServedBroker()) {
+        try (ServedBroker broker = new ServedBroker(new ScriptedQueues())) {
             for (ApiKeys api : broker.served()) {
                 for (short version : new short[] {api.oldestVersion(), KafkaRequestContext.highestVersion(api)}) {
                     ByteBuf frame = SampleRequests.frame(api, version);

@@ -1,6 +1,5 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.report.queue.QueueFindingRules;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.report.ClusterFindings;
@@ -8,6 +7,7 @@ import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.HealthSnapshot;
 import io.lograft.broker.report.TopicImageDescriber;
 import io.lograft.broker.report.mirror.MirrorFindingRules;
+import io.lograft.broker.report.queue.QueueFindingRules;
 import io.lograft.broker.report.remote.RemoteStorageFindingRules;
 import io.lograft.broker.report.schema.SchemaFindingRules;
 import io.lograft.broker.service.ClusterState;
@@ -147,7 +147,11 @@ public final class UnservedClientChecker {
                         image.topics().stream()
                                 .map(TopicImageDescriber::describe)
                                 .toList()),
-List.of(new QueueFindingRules(), new SchemaFindingRules(), new MirrorFindingRules(), new RemoteStorageFindingRules()));
+                List.of(
+                        new QueueFindingRules(),
+                        new SchemaFindingRules(),
+                        new MirrorFindingRules(),
+                        new RemoteStorageFindingRules()));
     }
 
     private static BrokerHealthObserver observer(SimProcess process) {

@@ -3,11 +3,13 @@ package io.lograft.broker.kafka.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class ApiVersionsTest {
     private static final int SELF = FuzzedBroker.SELF.value();
 
-    private final ServedBroker broker = new ServedBroker();
+    private final ServedBroker broker = new ServedBroker(new ScriptedQueues());
 
     @AfterEach
     void stop() {
@@ -59,6 +61,20 @@ final class ApiVersionsTest {
         cut.writerIndex(cut.writerIndex() - 8).setInt(0, cut.readableBytes() - 4);
 
         assertThat(broker.send(cut).isOpen()).isFalse();
+    }
+
+    @Test
+    void aBrokerWithoutQueuesAnnouncesNoShareGroups() {
+        try (ServedBroker plain = new ServedBroker()) {
+            ApiVersionsResponseData answer = (ApiVersionsResponseData) plain.ask(
+                    ApiKeys.API_VERSIONS,
+                    new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"));
+
+            assertThat(answer.finalizedFeatures().stream().map(feature -> feature.name()))
+                    .contains("group.version")
+                    .doesNotContain("share.version");
+            assertThat(answer.apiKeys().find(ApiKeys.SHARE_FETCH.id)).isNull();
+        }
     }
 
     @Test

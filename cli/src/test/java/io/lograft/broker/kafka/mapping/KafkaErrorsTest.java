@@ -2,6 +2,7 @@ package io.lograft.broker.kafka.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Holds the table of error codes against what clients do about them. */
 final class KafkaErrorsTest {
     static Set<ApiKeys> served() {
-        try (ServedBroker broker = new ServedBroker()) {
+        try (ServedBroker broker = new ServedBroker(new ScriptedQueues())) {
             return broker.served();
         }
     }
@@ -123,7 +124,7 @@ final class KafkaErrorsTest {
     /** The manual's table has requests, causes and the code, where "temporary failure" stands for a transient cause. */
     @Test
     void theManualsTableIsTrue() throws IOException {
-        List<String[]> rows = Files.readAllLines(Path.of("../../docs/reference/kafka-compatibility.md")).stream()
+        List<String[]> rows = Files.readAllLines(Path.of("../docs/reference/kafka-compatibility.md")).stream()
                 .dropWhile(line -> !line.startsWith("| request | cause |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)

@@ -11,21 +11,24 @@ import io.lograft.broker.report.mirror.MirrorFindingRules;
 import io.lograft.cli.CliExtension;
 import io.lograft.cli.CommandCatalog;
 import io.lograft.cli.mirror.MirrorCommand;
+import io.lograft.options.queues.QueueExtension;
 import io.lograft.options.schemas.SchemaExtension;
 import java.util.List;
 
 /** The option for mirrors: the copying of another cluster, the change-over, and their console routes and commands. */
 public final class MirrorExtension implements CliExtension {
+    private final QueueExtension queues;
     private final SchemaExtension schemas;
 
-    /** Mirrors copy their sources' schemas into the registry of {@code schemas}, which must come first in the list. */
-    public MirrorExtension(SchemaExtension schemas) {
+    /** Mirrors copy their sources' queues and schemas into these two options, which must come first in the list. */
+    public MirrorExtension(QueueExtension queues, SchemaExtension schemas) {
+        this.queues = queues;
         this.schemas = schemas;
     }
 
     @Override
     public void addTo(BrokerCore core) {
-        new MirrorWiring(core, schemas.store()).connect();
+        new MirrorWiring(core, queues.service(), schemas.store()).connect();
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.queue.QueueFindingsCollector;
-import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
+import io.lograft.broker.report.queue.QueueFindingsCollector;
 import io.lograft.broker.report.queue.QueueJson;
 import io.lograft.broker.report.queue.UnfinishedQueueRecord;
 import io.lograft.cli.CliCommandResult;

@@ -1,22 +1,22 @@
 package io.lograft.cli.queue;
 
-import io.lograft.model.Amount;
-import java.util.List;
-import io.lograft.client.Admin;
-import io.lograft.cli.CliContext;
-import java.util.ArrayList;
-import io.lograft.client.group.GroupListing;
-import io.lograft.client.LograftException;
 import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.cli.AddedPartitionsWarning;
+import io.lograft.cli.CliContext;
+import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
+import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Warns after {@code topic add-partitions} of the queues that order that topic by key. */
-public final class KeyOrderWarning {
-    private KeyOrderWarning() {}
-
+public final class KeyOrderWarning implements AddedPartitionsWarning {
     /** The partitions exist by now, so a failed query must not fail the command. */
-    public static void print(CliContext context, Admin admin, String topic) {
+    @Override
+    public void print(CliContext context, Admin admin, String topic) {
         try {
             of(admin, topic).ifPresent(warning -> context.err().println("warning: " + warning));
         } catch (LograftException unknown) {

@@ -1,7 +1,6 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.text.RecordText;
-import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.cli.ProcessLocale;
 import io.lograft.client.ConsumerRecord;
 import java.io.IOException;

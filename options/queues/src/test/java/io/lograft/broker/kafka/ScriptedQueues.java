@@ -1,5 +1,8 @@
 package io.lograft.broker.kafka;
 
+import io.lograft.broker.group.Group;
+import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.broker.kafka.share.ShareRequests;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
@@ -11,7 +14,10 @@ import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
@@ -25,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Queues that write down what the front asks of them, and answer as the test says. For one thread. */
-public final class ScriptedQueues implements QueueOperations {
+public final class ScriptedQueues implements QueueOperations, ServedBroker.Option {
     /** Workers are numbered from 1, in the order of their opening. */
     public final List<String> calls = new ArrayList<>();
 
@@ -38,6 +44,19 @@ public final class ScriptedQueues implements QueueOperations {
     public Optional<List<QueueAcquireResult>> records = Optional.of(List.of());
 
     private int workerCount;
+
+    @Override
+    public void addTo(KafkaHandlerTable table, ServedBroker.Parts parts) {
+        DeadLetterTopicProvisioner topics =
+                new DeadLetterTopicProvisioner(parts.image(), parts.settings(), parts.topics());
+        ShareRequests.addTo(
+                table, new ShareGroupService(parts.groups(), this), new DeadLetterTopicAuthorizer(topics, this));
+    }
+
+    @Override
+    public Group shareGroup(String groupId) {
+        return new ShareGroup(groupId);
+    }
 
     @Override
     public WorkerSession open(String queue, String member, QueueWorkerKind kind, WorkerSession.Listener listener) {

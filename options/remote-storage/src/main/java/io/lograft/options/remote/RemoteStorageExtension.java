@@ -14,21 +14,24 @@ import io.lograft.cli.CommandCatalog;
 import io.lograft.cli.broker.remote.BucketUploadFinder;
 import io.lograft.cli.remote.RemoteStorageCommand;
 import io.lograft.cli.remote.RestoreCommands;
+import io.lograft.options.queues.QueueExtension;
 import io.lograft.options.schemas.SchemaExtension;
 import java.util.List;
 
 /** The option for remote storage: tiers, backups and restores, with their console routes and commands. */
 public final class RemoteStorageExtension implements CliExtension {
+    private final QueueExtension queues;
     private final SchemaExtension schemas;
 
-    /** Backups contain the registry of {@code schemas}, which must come first in the list. */
-    public RemoteStorageExtension(SchemaExtension schemas) {
+    /** Backups contain the positions of queues and the schema registry, whose options must come first in the list. */
+    public RemoteStorageExtension(QueueExtension queues, SchemaExtension schemas) {
+        this.queues = queues;
         this.schemas = schemas;
     }
 
     @Override
     public void addTo(BrokerCore core) {
-        RemoteStorageWiring.connect(core, schemas.store());
+        RemoteStorageWiring.connect(core, queues.service(), schemas.store());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 /**
  * The parts of a broker on which an option builds. None of them has started yet.
  *
+ * @param fetchLoops the loops that send records to clients, which must never block
  * @param member the replicas with their clocks and repairs
  * @param threads creates threads that end when the broker stops
  * @param timers the loop that owns the metadata, which must never block
@@ -28,6 +30,7 @@ public record BrokerCore(
         GrpcServiceFactory.Parts parts,
         ProduceAndFetchServices partitions,
         CoordinatorServices coordinators,
+        EventLoopGroup fetchLoops,
         SecurityWiring security,
         GrpcAndHttpListeners listeners,
         EmbeddedClientFactory ownClients,

@@ -2,7 +2,13 @@ package io.lograft.broker.app.extension;
 
 import io.lograft.broker.api.operations.GiveUpRangeHandler;
 import io.lograft.broker.decode.RecordDecoder;
+import io.lograft.broker.gateway.SimpleApiQueues;
+import io.lograft.broker.group.Group;
+import io.lograft.broker.group.UnservedShareGroup;
+import io.lograft.broker.kafka.KafkaHandlerTable;
+import io.lograft.broker.monitoring.BacklogSource;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
+import io.lograft.broker.rest.RestApiRoute;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.service.offset.RemoteTimestampLookup;
@@ -13,6 +19,7 @@ import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,6 +32,11 @@ import java.util.function.Supplier;
 public final class BrokerHooks {
     private final List<Supplier<DescribeRestListenerResponse>> listeners = new ArrayList<>();
     private final List<BrokerHealthObserver.Source> healthSources = new ArrayList<>();
+    private final List<BacklogSource> backlogSources = new ArrayList<>();
+    private final List<Consumer<KafkaHandlerTable>> kafkaRequests = new ArrayList<>();
+    private final List<RestApiRoute> restRoutes = new ArrayList<>();
+    private Function<String, Group> shareGroups = UnservedShareGroup::new;
+    private Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> simpleApiQueues = Optional.empty();
     private ProduceSchemaValidation produceValidation = MissingSchemaRegistry.INSTANCE;
     private RestSchemaEncoders restEncoders = MissingSchemaRegistry.INSTANCE;
     private Function<Lograft, RecordDecoder> consoleDecoders = cluster -> RecordDecoder.NONE;
@@ -85,6 +97,51 @@ public final class BrokerHooks {
 
     public void describeStoreWith(Supplier<BrokerStore> description) {
         ownStore = Optional.of(description);
+    }
+
+    /** Creates an empty share group for the group coordinator. */
+    public Group shareGroup(String groupId) {
+        return shareGroups.apply(groupId);
+    }
+
+    public void createShareGroupsWith(Function<String, Group> factory) {
+        shareGroups = factory;
+    }
+
+    /** Creates what serves the simple API's calls for queues. Empty if no option serves them. */
+    public Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> simpleApiQueues() {
+        return simpleApiQueues;
+    }
+
+    public void serveSimpleApiQueuesWith(Function<SimpleApiQueues.Clients, SimpleApiQueues> factory) {
+        simpleApiQueues = Optional.of(factory);
+    }
+
+    /** Returns the steps that add the options' requests to Kafka's protocol, once the table has those of the core. */
+    public List<Consumer<KafkaHandlerTable>> kafkaRequests() {
+        return List.copyOf(kafkaRequests);
+    }
+
+    public void addKafkaRequests(Consumer<KafkaHandlerTable> requests) {
+        kafkaRequests.add(requests);
+    }
+
+    /** Returns the options' routes of the {@code rest://} listener. */
+    public List<RestApiRoute> restRoutes() {
+        return List.copyOf(restRoutes);
+    }
+
+    public void addRestRoutes(List<RestApiRoute> routes) {
+        restRoutes.addAll(routes);
+    }
+
+    /** Returns what the options add to the lag of the consumer groups. */
+    public List<BacklogSource> backlogSources() {
+        return List.copyOf(backlogSources);
+    }
+
+    public void addBacklogSource(BacklogSource source) {
+        backlogSources.add(source);
     }
 
     /** Returns what the options add to the broker's observations of its health. */

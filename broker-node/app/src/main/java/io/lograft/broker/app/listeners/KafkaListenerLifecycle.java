@@ -17,7 +17,6 @@ import io.lograft.broker.kafka.KafkaRequestDispatcher;
 import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.UserAclQuotaChangeService;
@@ -86,16 +85,16 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
             CoordinatorServices coordinators,
             SecurityWiring security,
             EventLoopGroup readers,
-            BrokerMetrics metrics)
+            BrokerMetrics metrics,
+            List<Consumer<KafkaHandlerTable>> ofOptions)
             throws IOException {
         transport = security.transport();
         KafkaListenerConfig kafka = config.network().kafka();
         List<BrokerAddress> known = new ArrayList<>();
+        KafkaHandlerTable table = handlers(parts, partitions, coordinators, readers, metrics);
+        ofOptions.forEach(option -> option.accept(table));
         service = new KafkaRequestDispatcher(
-                handlers(parts, partitions, coordinators, readers, metrics),
-                security.kafkaConnections(config.heap()),
-                partitions.leaderWaits(),
-                partitions.barrier());
+                table, security.kafkaConnections(config.heap()), partitions.leaderWaits(), partitions.barrier());
         for (KafkaListenerConfig.Listener listener : kafka.listeners()) {
             try {
                 ReservedPort port = ReservedPort.at(GrpcAndHttpListeners.address(listener.address()));
@@ -130,17 +129,12 @@ public final class KafkaListenerLifecycle implements AutoCloseable {
                         metrics)
                 .addWrites(partitions.intakes(), partitions.replicas(), partitions.deletions())
                 .addReads(partitions.reader(), partitions.offsets(), readers)
-                .addCoordinators(
-                        coordinators.groups(),
-                        coordinators.shareGroups(),
-                        coordinators.transactions(),
-                        coordinators.producerIds())
+                .addCoordinators(coordinators.groups(), coordinators.transactions(), coordinators.producerIds())
                 .addTopics(topics, parts.settings(), config.network().kafka().createsTopics())
                 .addConfigs(
                         topics,
                         new DynamicConfigService(parts.clientCommands(), parts.settings(), session::image),
-                        parts.settings(),
-                        new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()))
+                        parts.settings())
                 .addClusterAdmin(parts.partitionChanges(), parts.quorumReader(), parts.directories())
                 .addSecurity(new UserAclQuotaChangeService(parts.clientCommands()));
     }

@@ -16,6 +16,7 @@ import io.lograft.broker.console.ConsoleAccessPolicy;
 import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.rest.RestApi;
+import io.lograft.broker.rest.RestApiRoute;
 import io.lograft.broker.rest.RestRecordValidator;
 import io.lograft.broker.rest.RestSchemaEncoders;
 import io.lograft.broker.rest.RestSkippedRecordCounter;
@@ -26,6 +27,7 @@ import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -59,16 +61,21 @@ public final class RestEndpoint {
             GrpcAndHttpListeners others,
             ProduceSchemaValidation schemas,
             RestSchemaEncoders encoders,
+            List<RestApiRoute> addedRoutes,
             Clock clock) {
         lifecycle.addMetrics(
                 detail -> skipped.metrics(topic -> session.image().topic(topic).isPresent()));
-        lifecycle.onStart(() -> open(others, schemas, encoders, clock));
+        lifecycle.onStart(() -> open(others, schemas, encoders, addedRoutes, clock));
         lifecycle.onStop(StopStage.FRONTS, this::close);
     }
 
     /** Does nothing unless the configuration names the listener. */
     private void open(
-            GrpcAndHttpListeners others, ProduceSchemaValidation schemas, RestSchemaEncoders encoders, Clock clock)
+            GrpcAndHttpListeners others,
+            ProduceSchemaValidation schemas,
+            RestSchemaEncoders encoders,
+            List<RestApiRoute> addedRoutes,
+            Clock clock)
             throws PortTakenException {
         if (config.rest().isEmpty()) {
             return;
@@ -88,6 +95,7 @@ public final class RestEndpoint {
                 others.localCalls(),
                 new RestWriteEndpoints(
                         new RestRecordValidator(this::rulesOf, session::barrier, schemas, clock), encoders, skipped),
+                addedRoutes,
                 security.transport().admission().budgets());
         TenantFairSharePool bodies = config.heap().pool(MemoryBudgetCategory.REST_BODIES);
         HttpRouter routes = others.newRouter(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies);

@@ -298,11 +298,6 @@ public final class SecurityWiring implements AutoCloseable {
         return authorizer.may(CallerIdentity.parse(reader), Operation.DESCRIBE, Resource.topic(topic));
     }
 
-    /** Returns true if a queue may copy records of the source for the principal who chose its dead-letter topic. */
-    public boolean mayCopyDeadLetters(String chooser, String source, String deadLetterTopic) {
-        return authorizer.mayKeepCopying(CallerIdentity.parse(chooser), source, deadLetterTopic);
-    }
-
     public QuorumConfig withVoterTls(QuorumConfig quorum) {
         return certificates
                 .map(own -> quorum.securedBy(new Voters(

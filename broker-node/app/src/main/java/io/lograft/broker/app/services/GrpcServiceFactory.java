@@ -17,10 +17,6 @@ import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.produce.ProduceBacklogLimiter;
 import io.lograft.broker.api.produce.ProduceServiceApi;
-import io.lograft.broker.api.queue.QueueRedriveHandler;
-import io.lograft.broker.api.queue.QueueServiceApi;
-import io.lograft.broker.api.queue.QueueSettingsView;
-import io.lograft.broker.api.queue.RedriveOffsetCommitter;
 import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.api.quorum.QuorumStatusProtoConverter;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
@@ -34,9 +30,6 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.runtime.RedriveRunner;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
-import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.ClusterState;
@@ -150,10 +143,6 @@ public final class GrpcServiceFactory {
             return new TopicPolicyGuard(settings.atStart());
         }
 
-        public DeadLetterTopicProvisioner deadLetterTopics() {
-            return new DeadLetterTopicProvisioner(session::image, settings, topicChanges());
-        }
-
         private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
             return new RemoteStorageConfigChecker(
                             config.brokerId(), config.remote().url().isPresent(), peers())
@@ -174,8 +163,7 @@ public final class GrpcServiceFactory {
             MetadataImageLookup metadata, PeerChannels peers, TransactionCoordinatorRuntime.Local coordinating) {}
 
     /** The event loops on which the services run. */
-    public record Threads(
-            EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue, EventLoop redrives) {}
+    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec) {}
 
     private GrpcServiceFactory() {}
 
@@ -205,7 +193,6 @@ public final class GrpcServiceFactory {
         services.addAll(List.of(
                 parts.followers(),
                 coordinators.transactionCoordinators().peerService(),
-                coordinators.queues().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
                                 partitions.intakes(), parts.metadata(), partitions.limits(), backlog),
@@ -229,17 +216,6 @@ public final class GrpcServiceFactory {
                         new GrpcDeleteRecordsHandler(state, partitions.deletions(), parts.peers())),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()),
                 new TransactionServiceApi(coordinators.transactions(), partitions.replicas(), state, parts.metadata()),
-                new QueueServiceApi(
-                        coordinators.shareGroups(),
-                        new QueueSettingsView(state, parts.settings()),
-                        parts.clientCommands(),
-                        new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()),
-                        new QueueRedriveHandler(
-                                coordinators.queues(),
-                                new RedriveRunner(threads.redrives()),
-                                () -> session.barrier().thenAccept(index -> {}),
-                                new RedriveOffsetCommitter(coordinators.groups(), parts.peers())),
-                        threads.fetch()),
                 new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.metadata())));
         return List.copyOf(services);
     }

@@ -70,7 +70,7 @@ final class TransactionCoordinationTest {
     private static final String GROUP = "billing";
     private static final int TIMEOUT_MS = 20_000;
 
-    private final TransactionalCluster cluster = new TransactionalCluster();
+    private final TransactionalCluster cluster = TransactionalCluster.started();
     private final List<PartitionId> partitions = new ArrayList<>();
     private BrokerId coordinatorId;
     private TransactionCoordinatorService coordinator;

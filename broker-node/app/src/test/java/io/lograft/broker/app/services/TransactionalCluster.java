@@ -2,6 +2,7 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,7 +12,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.api.ClusterFixture;
-import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.TransactionalIdMemoryBudget;
 import io.lograft.broker.concurrent.Clock;
@@ -31,10 +31,6 @@ import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.directory.LogDirectory;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.runtime.BrokerQueueService;
-import io.lograft.broker.queue.runtime.QueueSettingsResolver;
-import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
-import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.replica.CommitModes;
 import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
@@ -50,33 +46,22 @@ import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
-import io.lograft.broker.service.EffectiveSettingResolver;
-import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceBatchDispatcherFixture;
-import io.lograft.broker.service.TopicAdminService;
-import io.lograft.broker.service.offset.LeaderOffsetLookup;
-import io.lograft.broker.service.read.FetchBatchSource;
-import io.lograft.broker.service.read.FetchBufferPool;
-import io.lograft.broker.service.read.FetchOffsetValidator;
-import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
-import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.OffsetGaps;
@@ -104,7 +89,7 @@ import java.util.stream.Stream;
  * Three brokers with real logs, coordinators and calls between them, on one loop in virtual time. Each partition has one
  * replica.
  */
-final class TransactionalCluster implements Clock {
+class TransactionalCluster implements Clock {
     private static final long PATIENCE_MS = 30_000;
 
     final ClusterFixture metadata = new ClusterFixture();
@@ -115,16 +100,9 @@ final class TransactionalCluster implements Clock {
     Predicate<Object> isLost = request -> false;
 
     int callCount;
-    QueueSettingsResolver.DeadLetterCheck deadLetterCheck = (chooser, source, deadLetterTopic) -> true;
-
-    /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
-    BrokerId queueCoordinator;
-
-    Optional<Failure> queueAbsence = Optional.empty();
-
-    private final EventLoop loop =
+    final EventLoop loop =
             EventLoop.withoutThread("all", this, () -> this.hasWork = true).allowTasks();
-    private final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
+    final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
     private final Map<BrokerId, Member> members = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
     private long lastProducerId;
@@ -140,9 +118,15 @@ final class TransactionalCluster implements Clock {
             TransactionCoordinatorRuntime coordinators,
             TransactionCoordinatorService transactions,
             ProduceBatchDispatcher intake,
-            BrokerQueueService queues) {}
+            List<BindableService> ofOptions) {}
 
-    TransactionalCluster() {
+    static TransactionalCluster started() {
+        TransactionalCluster cluster = new TransactionalCluster();
+        cluster.startAll();
+        return cluster;
+    }
+
+    final void startAll() {
         for (int id = 1; id <= 3; id++) {
             members.put(new BrokerId(id), start(new BrokerId(id), new FaultyFileStore()));
         }
@@ -218,49 +202,16 @@ final class TransactionalCluster implements Clock {
                         metadata::image),
                 new ProduceBatchDispatcher(
                         ProduceBatchDispatcherFixture.environment(registry, none, loops), 0, () -> {}),
-                queues(self, registry));
+                startOptions(self, registry));
     }
 
-    private BrokerQueueService queues(BrokerId self, LocalReplicaRegistry registry) {
-        PartitionLeaderLookup facts = new MetadataImageLookup(metadata::image);
-        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        LeaderOffsetLookup offsets = new LeaderOffsetLookup(registry, facts, barrier, loop);
-        return BrokerQueueService.attach(
-                new BrokerQueueService.Cluster(
-                        self,
-                        metadata::image,
-                        broker -> Optional.of(new Link(broker)),
-                        topic(InternalTopic.QUEUES),
-                        new QueueExistenceChecker(
-                                queue -> new LeaderLookupResult.Found(
-                                        queueCoordinator == null ? self : queueCoordinator),
-                                queue -> CompletableFuture.completedFuture(queueAbsence)),
-                        (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
-                new BrokerQueueService.Local(
-                        ProduceBatchDispatcherFixture.environment(registry, facts, loops),
-                        new PartitionFetchCursorFactory(
-                                registry,
-                                facts,
-                                new FetchOffsetValidator(facts, barrier),
-                                offsets,
-                                FetchBatchSource.LOCAL,
-                                FetchBufferPool.unpooled()),
-                        offsets,
-                        loops,
-                        64 << 20),
-                new QueueSettingsResolver(
-                        BrokerSettings.DEFAULTS,
-                        (chooser, source, target) -> deadLetterCheck.allows(chooser, source, target)));
+    /** Starts what a subclass adds to each broker, and returns its services for other brokers. */
+    List<BindableService> startOptions(BrokerId self, LocalReplicaRegistry registry) {
+        return List.of();
     }
 
-    DeadLetterTopicProvisioner deadLetterTopics() {
-        return new DeadLetterTopicProvisioner(
-                metadata::image,
-                new EffectiveSettingResolver(new BrokerId(1), Map.of()),
-                new TopicAdminService(
-                        metadata,
-                        new ConfiguredTopicDefaults(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), true),
-                        metadata::image));
+    final Channel linkTo(BrokerId broker) {
+        return new Link(broker);
     }
 
     private static LogDirectory directory(FaultyFileStore disk) {
@@ -429,9 +380,8 @@ final class TransactionalCluster implements Clock {
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
             callCount++;
             return new DirectCall<>(
-                    (ServerMethodDefinition<Q, R>) Stream.of(
-                                    member(to).coordinators().peerService(),
-                                    member(to).queues().peerService())
+                    (ServerMethodDefinition<Q, R>) Stream.concat(
+                                    Stream.of(member(to).coordinators().peerService()), member(to).ofOptions().stream())
                             .map(service -> service.bindService().getMethod(method.getFullMethodName()))
                             .filter(Objects::nonNull)
                             .findFirst()

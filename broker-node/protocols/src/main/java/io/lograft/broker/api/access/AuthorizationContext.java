@@ -43,7 +43,7 @@ public final class AuthorizationContext<R> {
         sender.onRightsChanged(() -> lastCheckedAcls = null);
     }
 
-    Caller caller() {
+    public Caller caller() {
         return sender.current();
     }
 
@@ -66,7 +66,7 @@ public final class AuthorizationContext<R> {
      * Records that the call keeps reading this resource without further requests, so that it ends if the permission is
      * revoked.
      */
-    void trackRead(Resource resource) {
+    public void trackRead(Resource resource) {
         if (caller().authorizer().isEnforcing()) {
             read.add(resource);
         }

@@ -47,7 +47,7 @@ import java.util.Set;
 /**
  * Authorizes gRPC requests that name several topics, partitions or groups. Each item is allowed or denied separately.
  */
-final class PerItemAclChecks {
+public final class PerItemAclChecks {
     private PerItemAclChecks() {}
 
     static CreateTopicsRequest createTopics(
@@ -202,7 +202,7 @@ final class PerItemAclChecks {
                 .build());
     }
 
-    static Optional<Failure> refusal(AuthorizationContext<?> call, Operation operation, ByteString topicId) {
+    public static Optional<Failure> refusal(AuthorizationContext<?> call, Operation operation, ByteString topicId) {
         try {
             return call.caller().authorize(operation, WireBytes.topicId(topicId));
         } catch (IllegalArgumentException malformed) {

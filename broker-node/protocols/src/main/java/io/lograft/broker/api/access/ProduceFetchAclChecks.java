@@ -34,7 +34,7 @@ import java.util.Optional;
  * one produce or fetch stream. So a denial on such a stream fails only the affected batch or partition, and the stream
  * stays open.
  */
-final class ProduceFetchAclChecks {
+public final class ProduceFetchAclChecks {
     private static final int HEAD_BYTES = BatchHeader.PRODUCER_ID_POSITION + Long.BYTES;
 
     private ProduceFetchAclChecks() {}
@@ -134,7 +134,7 @@ final class ProduceFetchAclChecks {
                 .forEach(position -> call.require(READ, Resource.topic(position.getTopic())));
     }
 
-    static void read(AuthorizationContext<?> call, Resource resource) {
+    public static void read(AuthorizationContext<?> call, Resource resource) {
         call.require(READ, resource);
         call.trackRead(resource);
     }

@@ -70,7 +70,7 @@ public final class RpcAccessRule<Q, R> {
         return checks((call, request) -> call.require(operation, Resource.topic(topic.apply(request)), request));
     }
 
-    RpcAccessRule<Q, R> onGroup(Operation operation, Function<Q, String> group) {
+    public RpcAccessRule<Q, R> onGroup(Operation operation, Function<Q, String> group) {
         return checks((call, request) -> call.require(operation, Resource.group(group.apply(request))));
     }
 
@@ -79,7 +79,7 @@ public final class RpcAccessRule<Q, R> {
     }
 
     /** Sets the filter that removes from each response what the caller may not see. */
-    RpcAccessRule<Q, R> filtersResponse(BiFunction<Caller, R, R> part) {
+    public RpcAccessRule<Q, R> filtersResponse(BiFunction<Caller, R, R> part) {
         visible = part;
         return this;
     }
@@ -110,7 +110,7 @@ public final class RpcAccessRule<Q, R> {
         return this;
     }
 
-    RpcAccessRule<Q, R> readsRecords() {
+    public RpcAccessRule<Q, R> readsRecords() {
         quota = Quota.Kind.CONSUMER_BYTE_RATE;
         return this;
     }

@@ -1,6 +1,5 @@
 package io.lograft.broker.api.access;
 
-import io.lograft.broker.api.queue.QueueAclChecks;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -48,8 +47,6 @@ import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
-import io.lograft.proto.v1.QueuePeerServiceGrpc;
-import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.QuorumServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;

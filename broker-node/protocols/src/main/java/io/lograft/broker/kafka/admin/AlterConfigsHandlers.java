@@ -5,7 +5,6 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.kafka.mapping.RequestDuplicateKeyFinder;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.EffectiveSettingResolver.Layered;

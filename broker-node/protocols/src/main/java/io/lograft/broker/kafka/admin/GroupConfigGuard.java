@@ -1,14 +1,14 @@
 package io.lograft.broker.kafka.admin;
 
-import java.util.Collection;
 import io.lograft.broker.access.Caller;
-import io.lograft.metadata.setting.QueueSettingTable;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import io.lograft.model.ErrorCode;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Stands between AlterConfigs and the controller, because some settings of a group need more rights than the request. */
 public interface GroupConfigGuard {

@@ -7,7 +7,6 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.lograft.broker.kafka.group;
 
-import java.util.concurrent.CompletableFuture;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.UnservedShareGroup;
+import java.util.concurrent.CompletableFuture;
 
 /** Deletes a share group for DeleteGroups. The coordinator alone cannot, because it would leave the queue's state behind. */
 public interface ShareGroupDeletion {

@@ -1,7 +1,5 @@
 package io.lograft.broker.kafka.security;
 
-import org.apache.kafka.common.protocol.ApiKeys;
-import java.util.Map;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -24,6 +22,7 @@ import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -34,7 +33,6 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -46,7 +44,6 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -55,8 +52,6 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -81,21 +76,21 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
-import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
-import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Checks the ACLs that one Kafka request needs, as documented in {@code docs/reference/access-control.md}. A request
  * type without a rule is denied.
+ *
+ * @param addedRules the rules of the requests that options serve
  */
-public record KafkaRequestAuthorizer(KafkaRequestContext call) {
+public record KafkaRequestAuthorizer(KafkaRequestContext call, Map<ApiKeys, Rule> addedRules) {
     /** The rule of one request type that an option serves. */
     public interface Rule {
         void apply(KafkaRequestAuthorizer check);
@@ -104,10 +99,8 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
     /**
      * Removes the denied items from the request. Throws {@link RequestFailedException} if the request as a whole is
      * denied.
-     *
-     * @param addedRules the rules of the requests that options serve
      */
-    public void apply(Map<ApiKeys, Rule> addedRules) {
+    public void apply() {
         switch (call.api()) {
             case DESCRIBE_CLUSTER -> {}
             // Their handlers authorize each topic as they resolve it: in a session, in a page, or before creating it.
@@ -267,7 +260,10 @@ public record KafkaRequestAuthorizer(KafkaRequestContext call) {
             case LIST_GROUPS ->
                 call.amend((ListGroupsResponseData all) ->
                         all.groups().removeIf(group -> !call.caller().maySeeGroup(group.groupId())));
-            default -> addedRules.getOrDefault(call.api(), KafkaRequestAuthorizer::refuseWithoutRule).apply(this);
+            default ->
+                addedRules
+                        .getOrDefault(call.api(), KafkaRequestAuthorizer::refuseWithoutRule)
+                        .apply(this);
         }
     }
 

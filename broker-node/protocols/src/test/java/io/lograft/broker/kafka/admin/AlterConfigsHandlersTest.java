@@ -16,6 +16,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.TopicSettingConflictFinder;
 import io.lograft.metadata.setting.HiddenSettings;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -60,7 +61,9 @@ final class AlterConfigsHandlersTest {
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
 
-    private final ServedBroker broker = new ServedBroker();
+    private GroupConfigGuard guard = (caller, change, submission) -> submission.apply(change);
+    private final ServedBroker broker = new ServedBroker((table, parts) ->
+            table.guardGroupConfigsWith((caller, change, submission) -> guard.change(caller, change, submission)));
 
     @AfterEach
     void stop() {
@@ -277,6 +280,17 @@ final class AlterConfigsHandlersTest {
                     .as(key)
                     .isEqualTo(kafka.type.name());
         }
+    }
+
+    @Test
+    void aBrokerWithoutQueuesChangesNoSettingOfDeadLetters() {
+        String topic = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
+        guard = GroupConfigGuard.MISSING;
+
+        assertThat(alter(GROUP, "billing", SET, topic, "letters")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(GROUP, "billing", DELETE, topic, null)).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(GROUP, "billing", SET, "consumer.session.timeout.ms", "9000"))
+                .isEqualTo(Errors.NONE);
     }
 
     @Test

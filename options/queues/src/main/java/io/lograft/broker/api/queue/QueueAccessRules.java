@@ -1,14 +1,15 @@
 package io.lograft.broker.api.queue;
 
-import io.lograft.broker.api.access.RpcAccessRules;
-import io.lograft.access.Resource;
-import io.lograft.proto.v1.QueueServiceGrpc;
-import io.lograft.proto.v1.QueuePeerServiceGrpc;
-import io.lograft.proto.v1.LogServiceGrpc;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
 import static io.lograft.access.Operation.DELETE;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.READ;
+
+import io.lograft.access.Resource;
+import io.lograft.broker.api.access.RpcAccessRules;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.QueuePeerServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
 
 /** The permissions and quotas of the gRPC methods for queues, among them those of the simple API. */
 public final class QueueAccessRules {
@@ -40,6 +41,6 @@ public final class QueueAccessRules {
                 .readsRecords();
         // The topic is in the receipt, and is authorized when the gateway settles on the caller's behalf.
         rules.users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
-    rules.brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
-}
+        rules.brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
+    }
 }

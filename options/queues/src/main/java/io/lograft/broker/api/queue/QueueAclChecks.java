@@ -1,8 +1,5 @@
 package io.lograft.broker.api.queue;
 
-import io.lograft.broker.api.access.ProduceFetchAclChecks;
-import io.lograft.broker.api.access.PerItemAclChecks;
-import io.lograft.broker.api.access.AuthorizationContext;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.READ;
 
@@ -11,6 +8,9 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.access.AuthorizationContext;
+import io.lograft.broker.api.access.PerItemAclChecks;
+import io.lograft.broker.api.access.ProduceFetchAclChecks;
 import io.lograft.proto.v1.CommandQueueRequest;
 import io.lograft.proto.v1.CommandQueueResponse;
 import io.lograft.proto.v1.CreateQueueRequest;

@@ -1,7 +1,7 @@
 package io.lograft.broker.console.queue;
 
-import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.console.ConsoleQueryParameters;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
 import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.client.group.OffsetTarget;

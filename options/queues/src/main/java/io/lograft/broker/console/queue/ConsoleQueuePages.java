@@ -1,13 +1,12 @@
 package io.lograft.broker.console.queue;
 
-import io.lograft.broker.report.queue.QueueFindingsCollector;
-import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
-import io.lograft.broker.report.ExplainFindingsCollector;
+import io.lograft.broker.console.ConsoleRequest;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.queue.QueueFindingsCollector;
 import io.lograft.broker.report.queue.QueueJson;
 import io.lograft.broker.report.queue.QueueTextFormatter;
 import io.lograft.broker.report.queue.UnfinishedQueueRecord;

@@ -20,7 +20,8 @@ public final class ConsoleQueueRoutes {
                 request -> new ConsoleQueueActions(request).resetPlan());
         routes.change("create-queue", request -> new ConsoleQueueActions(request).create());
         routes.change("configure-queue", request -> new ConsoleQueueActions(request).configure());
-        routes.change("retry-queue", ConsoleQueueActions.Retried.class, request -> new ConsoleQueueActions(request).retry());
+        routes.change(
+                "retry-queue", ConsoleQueueActions.Retried.class, request -> new ConsoleQueueActions(request).retry());
         routes.change(
                 "redrive-queue",
                 ConsoleQueueActions.Redriven.class,
@@ -31,6 +32,5 @@ public final class ConsoleQueueRoutes {
                 request -> new ConsoleQueueActions(request).redriveChosen());
         routes.change("reset-queue", request -> new ConsoleQueueActions(request).reset());
         routes.change("delete-queue", request -> new ConsoleQueueActions(request).delete());
-
-}
+    }
 }

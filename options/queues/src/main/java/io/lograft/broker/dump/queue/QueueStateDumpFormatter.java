@@ -2,11 +2,13 @@ package io.lograft.broker.dump.queue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.dump.DumpedTopic;
 import io.lograft.broker.dump.format.LogDumpEntry.Typed;
 import io.lograft.broker.queue.partition.DecodedQueueStatePage;
 import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decodes the records of {@code __share_group_state} into fields for {@code log dump}. Pure. */
-final class QueueStateDumpFormatter {
+public final class QueueStateDumpFormatter {
     private record OfQueueLog(Typed queue) {}
 
     private record NotOfQueueLog(String queue) {}
@@ -76,6 +78,19 @@ final class QueueStateDumpFormatter {
             Optional<String> reason) {}
 
     private record Behind(long fromOffset, String keyHash, long count, boolean isCut) {}
+
+    /** The topic, which every command names without loading the formatter. */
+    public static final class Log implements DumpedTopic {
+        @Override
+        public String name() {
+            return InternalTopic.QUEUES.topicName();
+        }
+
+        @Override
+        public Record fieldsOf(DecodedRecord record) {
+            return of(record);
+        }
+    }
 
     private QueueStateDumpFormatter() {}
 

@@ -1,12 +1,11 @@
 package io.lograft.broker.gateway.queue;
 
-import io.lograft.broker.gateway.SimpleApiRequestMemory;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.lograft.proto.v1.WorkResponse;
+import io.lograft.broker.access.RenewableCaller;
+import io.lograft.broker.gateway.EmbeddedClientPool;
 import io.lograft.broker.gateway.SimpleApiQueues;
 import io.lograft.broker.gateway.SimpleApiRecordConverter;
-import io.lograft.broker.gateway.EmbeddedClientPool;
-import io.lograft.broker.access.RenewableCaller;
+import io.lograft.broker.gateway.SimpleApiRequestMemory;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.queue.Delivery;
@@ -18,11 +17,11 @@ import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.ReceiveOneResponse;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.SettleOneResponse;
+import io.lograft.proto.v1.WorkResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * Receives and acknowledges the records of queues for callers of the simple API. It calls the SDK with the caller's
@@ -38,7 +37,8 @@ public record SimpleApiQueueClient(SimpleApiQueues.Clients clients) implements S
         return new SimpleApiQueueWorkerSession(responses, memory, clients);
     }
 
-@Override public     ReceiveOneResponse receiveOne(
+    @Override
+    public ReceiveOneResponse receiveOne(
             ReceiveOneRequest request, Optional<RenewableCaller> user, ReadMemory memory, BooleanSupplier isCancelled) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
         int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
@@ -65,7 +65,8 @@ public record SimpleApiQueueClient(SimpleApiQueues.Clients clients) implements S
         }
     }
 
-@Override public SettleOneResponse settleOne(SettleOneRequest request, Optional<RenewableCaller> user) {
+    @Override
+    public SettleOneResponse settleOne(SettleOneRequest request, Optional<RenewableCaller> user) {
         SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), List.of());
         DeliveryOutcome outcome = SimpleApiQueueRequestValidator.outcome(request);
         try (EmbeddedClientPool.Lease client = clients.of(user)) {

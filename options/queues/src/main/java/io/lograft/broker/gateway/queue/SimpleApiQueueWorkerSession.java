@@ -1,13 +1,12 @@
 package io.lograft.broker.gateway.queue;
 
-import io.lograft.broker.gateway.SimpleApiQueues;
-import io.lograft.broker.gateway.SimpleApiStreamSession;
-import io.lograft.broker.gateway.SimpleApiRequestMemory;
-import io.lograft.broker.gateway.SimpleApiRecordConverter;
-import io.lograft.broker.gateway.SimpleApiMemberIdentity;
-import io.lograft.broker.gateway.EmbeddedClientPool;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.broker.gateway.EmbeddedClientPool;
+import io.lograft.broker.gateway.SimpleApiMemberIdentity;
+import io.lograft.broker.gateway.SimpleApiQueues;
+import io.lograft.broker.gateway.SimpleApiRecordConverter;
+import io.lograft.broker.gateway.SimpleApiRequestMemory;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.queue.Delivery;
@@ -80,9 +79,12 @@ final class SimpleApiQueueWorkerSession extends SimpleApiQueues.WorkSession {
     private QueueConsumer receiving;
 
     /** Begins to read. */
-    SimpleApiQueueWorkerSession(ServerCallStreamObserver<WorkResponse> observer, SimpleApiRequestMemory memory, SimpleApiQueues.Clients clients) {
+    SimpleApiQueueWorkerSession(
+            ServerCallStreamObserver<WorkResponse> observer,
+            SimpleApiRequestMemory memory,
+            SimpleApiQueues.Clients clients) {
         super(observer, memory);
-this.clients = clients;
+        this.clients = clients;
         begin();
     }
 

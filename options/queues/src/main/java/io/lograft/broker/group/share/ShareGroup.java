@@ -1,10 +1,6 @@
 package io.lograft.broker.group.share;
 
-import io.lograft.broker.group.GroupWithoutOffsets;
-import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
-import io.lograft.broker.group.GroupCoordinatorSettings;
-import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupHeartbeatSizeValidator;
 import io.lograft.broker.group.GroupKind;
@@ -21,11 +17,11 @@ import io.lograft.broker.group.GroupRequest.ChangeShareGroup;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
+import io.lograft.broker.group.GroupWithoutOffsets;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

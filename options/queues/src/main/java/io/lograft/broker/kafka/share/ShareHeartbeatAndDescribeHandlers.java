@@ -1,6 +1,5 @@
 package io.lograft.broker.kafka.share;
 
-import io.lograft.broker.kafka.security.AuthorizedOperationsReporter;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupOverview;
@@ -8,6 +7,7 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.security.AuthorizedOperationsReporter;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.model.PartitionId;
@@ -81,8 +81,8 @@ final class ShareHeartbeatAndDescribeHandlers {
         if (request.includeAuthorizedOperations()) {
             call.amend((ShareGroupDescribeResponseData response) -> response.groups().stream()
                     .filter(group -> group.errorCode() == 0)
-                    .forEach(group ->
-                            group.setAuthorizedOperations(AuthorizedOperationsReporter.ofGroup(caller, group.groupId()))));
+                    .forEach(group -> group.setAuthorizedOperations(
+                            AuthorizedOperationsReporter.ofGroup(caller, group.groupId()))));
         }
         List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
                 .distinct()

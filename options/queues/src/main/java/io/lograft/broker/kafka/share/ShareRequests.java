@@ -1,25 +1,26 @@
 package io.lograft.broker.kafka.share;
 
-import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import io.lograft.broker.queue.service.ShareGroupService;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import io.lograft.broker.kafka.security.KafkaDenialResponseBuilder;
-import io.lograft.broker.kafka.admin.GroupConfigGuard;
-import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
-import java.util.List;
-import io.lograft.broker.kafka.KafkaHandlerTable;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
-import io.lograft.access.Resource;
-import java.util.Optional;
 import static io.lograft.access.Operation.DELETE;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.READ;
+
+import io.lograft.access.Resource;
+import io.lograft.broker.kafka.KafkaHandlerTable;
+import io.lograft.broker.kafka.admin.GroupConfigGuard;
+import io.lograft.broker.kafka.security.KafkaDenialResponseBuilder;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.ShareGroupService;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Adds Kafka's requests of share groups to a broker, each with the ACLs that it needs. */
 public final class ShareRequests {

@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.model.TopicPartition;

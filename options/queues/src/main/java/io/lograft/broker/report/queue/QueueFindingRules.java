@@ -1,8 +1,8 @@
 package io.lograft.broker.report.queue;
 
-import io.lograft.model.Problem;
-import io.lograft.broker.report.ObservationRule;
 import io.lograft.broker.report.FindingRules;
+import io.lograft.broker.report.ObservationRule;
+import io.lograft.model.Problem;
 import java.util.Optional;
 
 /** Says when the failing requests of a queue become a finding of the cluster. Pure. */

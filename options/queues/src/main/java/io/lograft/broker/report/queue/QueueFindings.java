@@ -1,7 +1,7 @@
 package io.lograft.broker.report.queue;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Finding;
+import io.lograft.broker.report.Json;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Amount;

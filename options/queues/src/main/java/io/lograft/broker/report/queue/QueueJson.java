@@ -1,8 +1,8 @@
 package io.lograft.broker.report.queue;
 
-import io.lograft.broker.text.RecordText;
-import io.lograft.broker.report.SentinelOptionals;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.broker.text.RecordText;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;

@@ -9,8 +9,6 @@ import io.lograft.model.Amount;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.ShellCommand;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,19 +1,19 @@
 package io.lograft.broker.rest.queue;
 
-import java.util.List;
-import io.lograft.broker.rest.RestApiRoute;
-import io.lograft.broker.rest.RestRequestContext;
-import io.lograft.broker.rest.RestRecordReader;
-import io.lograft.broker.rest.RestParameters;
-import io.lograft.broker.rest.RestErrorException;
-import io.lograft.broker.rest.RestEmbeddedFormat;
-import io.lograft.broker.rest.JsonBodies;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.rest.JsonBodies;
+import io.lograft.broker.rest.RestApiRoute;
+import io.lograft.broker.rest.RestEmbeddedFormat;
+import io.lograft.broker.rest.RestErrorException;
+import io.lograft.broker.rest.RestParameters;
+import io.lograft.broker.rest.RestRecordReader;
+import io.lograft.broker.rest.RestRequestContext;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.ReceiveOneRequest;
 import io.lograft.proto.v1.ReceiveOneResponse;
 import io.lograft.proto.v1.SettleOneRequest;
 import io.lograft.proto.v1.WorkAction;
+import java.util.List;
 
 /**
  * The REST endpoints through which consumers of a queue receive records, and then acknowledge, retry, reject or release
@@ -22,8 +22,10 @@ import io.lograft.proto.v1.WorkAction;
  */
 public final class RestQueueEndpoints {
     public static final List<RestApiRoute> ROUTES = List.of(
-            RestApiRoute.post("Receive", "/queues/{queue}/receive", "topic timeout format", RestQueueEndpoints::receive),
-            RestApiRoute.post("Settle", "/queues/{queue}/settle", "receipt action pause_ms reason", RestQueueEndpoints::settle));
+            RestApiRoute.post(
+                    "Receive", "/queues/{queue}/receive", "topic timeout format", RestQueueEndpoints::receive),
+            RestApiRoute.post(
+                    "Settle", "/queues/{queue}/settle", "receipt action pause_ms reason", RestQueueEndpoints::settle));
 
     private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");
 

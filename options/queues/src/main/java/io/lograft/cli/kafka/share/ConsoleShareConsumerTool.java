@@ -1,16 +1,16 @@
 package io.lograft.cli.kafka.share;
 
-import io.lograft.cli.kafka.TranslatedKafkaCommand;
-import io.lograft.cli.kafka.TransactionTool;
-import io.lograft.cli.kafka.ProducerAndConsumerTools;
-import io.lograft.cli.kafka.KafkaToolOptionParser;
-import io.lograft.cli.kafka.KafkaToolLookups;
-import io.lograft.cli.kafka.KafkaToolCommandLine;
-import io.lograft.cli.kafka.KafkaToolClients;
-import io.lograft.cli.kafka.ConsoleConsumerFormatter;
-import io.lograft.cli.kafka.ClientConfigTranslator;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.GracefulExit;
+import io.lograft.cli.kafka.ClientConfigTranslator;
+import io.lograft.cli.kafka.ConsoleConsumerFormatter;
+import io.lograft.cli.kafka.KafkaToolClients;
+import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolLookups;
+import io.lograft.cli.kafka.KafkaToolOptionParser;
+import io.lograft.cli.kafka.ProducerAndConsumerTools;
+import io.lograft.cli.kafka.TransactionTool;
+import io.lograft.cli.kafka.TranslatedKafkaCommand;
 import io.lograft.record.RecordHeader;
 import java.io.PrintStream;
 import java.time.Duration;

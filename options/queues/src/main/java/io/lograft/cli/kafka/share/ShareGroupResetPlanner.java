@@ -1,14 +1,14 @@
 package io.lograft.cli.kafka.share;
 
-import io.lograft.cli.kafka.TransactionTool;
-import io.lograft.cli.kafka.OffsetResetCsv;
-import io.lograft.cli.kafka.KafkaToolUsageException;
-import io.lograft.cli.kafka.KafkaToolLookups;
-import io.lograft.cli.kafka.KafkaToolCommandLine;
-import io.lograft.cli.kafka.DeleteGroupOffsetsTool;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.TimestampParser;
+import io.lograft.cli.kafka.DeleteGroupOffsetsTool;
+import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolLookups;
+import io.lograft.cli.kafka.KafkaToolUsageException;
+import io.lograft.cli.kafka.OffsetResetCsv;
+import io.lograft.cli.kafka.TransactionTool;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
 package io.lograft.cli.kafka.share;
 
-import io.lograft.cli.kafka.TranslatedKafkaCommand;
-import io.lograft.cli.kafka.OffsetResetCsv;
-import io.lograft.cli.kafka.KafkaToolUsageException;
-import io.lograft.cli.kafka.KafkaToolOptionParser;
-import io.lograft.cli.kafka.KafkaToolLookups;
-import io.lograft.cli.kafka.KafkaToolCommandLine;
-import io.lograft.cli.kafka.KafkaToolClients;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
+import io.lograft.cli.kafka.KafkaToolClients;
+import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolLookups;
+import io.lograft.cli.kafka.KafkaToolOptionParser;
+import io.lograft.cli.kafka.KafkaToolUsageException;
+import io.lograft.cli.kafka.OffsetResetCsv;
+import io.lograft.cli.kafka.TranslatedKafkaCommand;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.lograft.cli.kafka.share;
 
-import io.lograft.cli.kafka.ConsumerGroupsToolFormatter;
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.kafka.ConsumerGroupsToolFormatter;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

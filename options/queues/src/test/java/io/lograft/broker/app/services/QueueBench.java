@@ -42,7 +42,7 @@ final class QueueBench {
     static final String QUEUE = "billing";
     static final String LETTERS = "dlq.billing";
 
-    final TransactionalCluster cluster = new TransactionalCluster();
+    final QueueCluster cluster = new QueueCluster();
 
     QueueBench() {
 
@@ -66,7 +66,7 @@ final class QueueBench {
     }
 
     BrokerQueueService queues() {
-        return cluster.member(new BrokerId(1)).queues();
+        return cluster.queuesOf(cluster.member(new BrokerId(1)));
     }
 
     QueuePartitionStatus run(PartitionId partition, QueuePartitionAdminOperation command) {
@@ -94,8 +94,7 @@ final class QueueBench {
 
     /** Settles all records that are ready, and returns their offsets. */
     List<Long> work(PartitionId partition, QueueSettlement.Kind kind) {
-        WorkerSession worker = cluster.leaderOf(partition)
-                .queues()
+        WorkerSession worker = cluster.queuesOf(cluster.leaderOf(partition))
                 .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
         List<Long> offsets = new ArrayList<>();
         for (QueueAcquireResult got : cluster.await(worker.acquire(

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 final class QueueCoordinationTest {
     private static final String QUEUE = "billing";
 
-    private final TransactionalCluster cluster = new TransactionalCluster();
+    private final QueueCluster cluster = new QueueCluster();
     private final TopicId topic;
     private final BrokerId storeBroker;
     private final PartitionId partition;
@@ -111,8 +111,7 @@ final class QueueCoordinationTest {
     }
 
     private WorkerSession worker(String member) {
-        return cluster.leaderOf(partition)
-                .queues()
+        return cluster.queuesOf(cluster.leaderOf(partition))
                 .open(QUEUE, member, QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
     }
 
@@ -132,7 +131,7 @@ final class QueueCoordinationTest {
     }
 
     private BrokerQueueService elsewhere() {
-        return cluster.member(storeBroker).queues();
+        return cluster.queuesOf(cluster.member(storeBroker));
     }
 
     private QueuePartitionStatus run(PartitionId id, QueuePartitionAdminOperation command) {
@@ -400,9 +399,10 @@ final class QueueCoordinationTest {
         List<MetadataRecord> records = MetadataCommandDispatcher.decide(before, before.index() + 1, command)
                 .records();
         cluster.metadata.carryOut(command);
-        cluster.member(storeBroker).queues().imageChanged(before, cluster.metadata.image(), Optional.of(records));
+        cluster.queuesOf(cluster.member(storeBroker))
+                .imageChanged(before, cluster.metadata.image(), Optional.of(records));
         cluster.pass(1_000);
-        return cluster.await(cluster.member(storeBroker).queues().snapshots()).stream()
+        return cluster.await(cluster.queuesOf(cluster.member(storeBroker)).snapshots()).stream()
                 .flatMap(snapshot -> snapshot.entries().stream())
                 .map(start -> start.partition())
                 .toList();
@@ -545,8 +545,7 @@ final class QueueCoordinationTest {
         cluster.deleteTopic("orders");
         PartitionId recreated = new PartitionId(cluster.createTopic("orders", 3), partition.partition());
         produce(recreated, "new", 1);
-        WorkerSession after = cluster.leaderOf(recreated)
-                .queues()
+        WorkerSession after = cluster.queuesOf(cluster.leaderOf(recreated))
                 .open(QUEUE, "one", QueueWorkerKind.NATIVE, WorkerSession.Listener.NONE);
 
         List<QueueAcquireResult> got = cluster.await(after.acquire(
@@ -632,7 +631,7 @@ final class QueueCoordinationTest {
     private double metric(String name, String moreLabels) {
         String start = "lograft_queue_" + name + "{queue=\"billing\",topic=\"orders\",partition=\""
                 + partition.partition() + "\"" + moreLabels + "} ";
-        return cluster.await(cluster.leaderOf(partition).queues().metrics())
+        return cluster.await(cluster.queuesOf(cluster.leaderOf(partition)).metrics())
                 .lines()
                 .filter(line -> line.startsWith(start))
                 .mapToDouble(line -> Double.parseDouble(line.substring(start.length())))

@@ -31,7 +31,8 @@ final class QueueDeletionTest {
 
     private static int stateCount(QueueBench bench) {
         return bench.cluster.members().stream()
-                .flatMap(member -> bench.cluster.await(member.queues().snapshots()).stream())
+                .flatMap(member ->
+                        bench.cluster.await(bench.cluster.queuesOf(member).snapshots()).stream())
                 .mapToInt(shard -> shard.entries().size())
                 .sum();
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Redrives over real logs and a real store. */
 final class QueueRedriveTest {
     private final QueueBench bench = new QueueBench();
-    private final TransactionalCluster cluster = bench.cluster;
+    private final QueueCluster cluster = bench.cluster;
     private final RedriveRunner runner = new RedriveRunner(cluster.taskLoop());
     private final PartitionId letters =
             bench.createTopic(LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));
@@ -264,7 +264,7 @@ final class QueueRedriveTest {
 
     private List<QueueStateShard.Start> saved() {
         return cluster.members().stream()
-                .flatMap(member -> cluster.await(member.queues().snapshots()).stream())
+                .flatMap(member -> cluster.await(cluster.queuesOf(member).snapshots()).stream())
                 .flatMap(shard -> shard.entries().stream())
                 .toList();
     }

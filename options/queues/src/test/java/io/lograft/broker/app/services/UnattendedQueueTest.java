@@ -86,7 +86,10 @@ final class UnattendedQueueTest {
     }
 
     private List<QueuePartitionStatus> metrics(PartitionId id) {
-        return bench.cluster.await(bench.cluster.leaderOf(id).queues().samples()).stream()
+        return bench
+                .cluster
+                .await(bench.cluster.queuesOf(bench.cluster.leaderOf(id)).samples())
+                .stream()
                 .filter(sample -> sample.partition().partition() == id.partition())
                 .map(QueueMetrics.Sample::status)
                 .toList();

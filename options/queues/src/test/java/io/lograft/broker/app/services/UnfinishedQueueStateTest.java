@@ -40,7 +40,12 @@ final class UnfinishedQueueStateTest {
                 .unfinished();
         List<UnfinishedQueueRecords> ofPoint = bench.cluster.metadata.image().brokers().keySet().stream()
                 .flatMap(id ->
-                        bench.cluster.await(bench.cluster.member(id).queues().snapshots()).stream())
+                        bench
+                                .cluster
+                                .await(bench.cluster
+                                        .queuesOf(bench.cluster.member(id))
+                                        .snapshots())
+                                .stream())
                 .flatMap(shard -> shard.entries().stream())
                 .map(start -> start.unfinished())
                 .toList();

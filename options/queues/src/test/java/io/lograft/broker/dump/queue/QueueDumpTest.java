@@ -1,9 +1,9 @@
 package io.lograft.broker.dump.queue;
 
-import io.lograft.broker.dump.Dumps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lograft.broker.dump.Dumps;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.model.Isolation;
@@ -49,7 +49,10 @@ final class QueueDumpTest {
     private List<String> dumped() throws IOException {
         Path partition = Files.createDirectory(root.resolve("__share_group_state-0"));
         Files.write(partition.resolve("00000000000000000000.log"), batch.build(BatchOptions.plain(Compression.NONE)));
-        return Dumps.run(partition.toFile(), options -> options.withRecords().asJson())
+        return Dumps.run(
+                        partition.toFile(),
+                        options -> options.withRecords().asJson(),
+                        new QueueStateDumpFormatter.Log())
                 .kind("record");
     }
 

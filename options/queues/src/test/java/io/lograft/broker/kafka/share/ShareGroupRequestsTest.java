@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 final class ShareGroupRequestsTest {
     private static final String QUEUE = "billing";
 
-    private final ServedBroker broker = new ServedBroker();
-    private final ScriptedQueues queues = broker.queues();
+    private final ScriptedQueues queues = new ScriptedQueues();
+    private final ServedBroker broker = new ServedBroker(queues);
     private final EmbeddedChannel client = broker.connect();
 
     @AfterEach

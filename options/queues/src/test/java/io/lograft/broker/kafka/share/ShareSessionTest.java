@@ -38,8 +38,8 @@ final class ShareSessionTest {
     private static final short VERSION = 2;
     private static final Uuid TOPIC = KafkaMetadataView.uuid(FuzzedBroker.TOPIC);
 
-    private final ServedBroker broker = new ServedBroker(1 << 20);
-    private final ScriptedQueues queues = broker.queues();
+    private final ScriptedQueues queues = new ScriptedQueues();
+    private final ServedBroker broker = new ServedBroker(1 << 20, queues);
     private final EmbeddedChannel client = broker.connect();
 
     @AfterEach

@@ -1,10 +1,11 @@
 package io.lograft.broker.report.queue;
 
-import io.lograft.model.Problem;
-import io.lograft.broker.report.ObservedCluster;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.report.ObservedCluster;
+import io.lograft.model.Problem;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class QueueFindingRulesTest {
     private final ObservedCluster cluster = new ObservedCluster(new QueueFindingRules());
@@ -16,6 +17,7 @@ class QueueFindingRulesTest {
 
         cluster.observe(Problem.QUEUES_FAILING, null, "something", 15, "");
         assertThat(cluster.findings().since())
-                .isEqualTo(Map.of(Problem.QUEUES_FAILING, cluster.findings().now().minusSeconds(15)));
+                .isEqualTo(
+                        Map.of(Problem.QUEUES_FAILING, cluster.findings().now().minusSeconds(15)));
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.broker.report.queue;
 
-import io.lograft.broker.report.Finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.report.Finding;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueDescription.Held;
 import io.lograft.client.queue.QueueDescription.Progress;

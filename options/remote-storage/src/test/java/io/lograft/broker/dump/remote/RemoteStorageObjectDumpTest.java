@@ -43,6 +43,7 @@ final class RemoteStorageObjectDumpTest {
         return LogDump.run(
                 new LogDumpOptions(directory.toString(), isVerifying, 0, Long.MAX_VALUE, false, false, false),
                 List.of(new RemoteStorageObjectDump.FileType()),
+                List.of(),
                 new PrintStream(shown, true, StandardCharsets.UTF_8));
     }
 

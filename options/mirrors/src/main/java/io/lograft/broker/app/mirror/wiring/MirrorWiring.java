@@ -17,6 +17,7 @@ import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
 import io.lograft.broker.monitoring.mirror.MirrorHealthObserver;
+import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.control.BrokerSettings;
@@ -31,8 +32,8 @@ public final class MirrorWiring {
     private final MirrorSchemaCopiers copiers;
     private final MirrorRuntime runtime;
 
-    /** Creates the runtime, whose mirrors copy their sources' schemas into {@code schemas}. */
-    public MirrorWiring(BrokerCore core, SchemaRegistryStore schemas) {
+    /** Creates the runtime, whose mirrors copy their sources' queues into {@code queues}, and their schemas into {@code schemas}. */
+    public MirrorWiring(BrokerCore core, QueueOperations queues, SchemaRegistryStore schemas) {
         this.core = core;
         GrpcServiceFactory.Parts parts = core.parts();
         CoordinatorServices coordinators = core.coordinators();
@@ -47,7 +48,7 @@ public final class MirrorWiring {
                         new MirrorTargetMetadataClient(parts.state(), parts.topicCommands()),
                         new MirrorTargetLogs(
                                 parts.registry(), core.partitions().reader().source()),
-                        new GrpcMirrorTargetClusterClient(coordinators.groups(), coordinators.queues(), parts.peers()),
+                        new GrpcMirrorTargetClusterClient(coordinators.groups(), queues, parts.peers()),
                         new AuditedMirrorAclWriter(core.security().authorizer(), access),
                         new MirrorContext.Settings(
                                 parts.config().topics(),

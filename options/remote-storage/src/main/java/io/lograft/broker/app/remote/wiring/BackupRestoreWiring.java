@@ -12,6 +12,8 @@ import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
@@ -43,6 +45,7 @@ record BackupRestoreWiring(
         GrpcServiceFactory.Parts parts,
         ProduceAndFetchServices partitions,
         CoordinatorServices coordinators,
+        BrokerQueueService queues,
         RemoteStorageWiring remote,
         ThreadSource threads,
         SchemaRegistryBackupAdapter schemas) {
@@ -110,7 +113,7 @@ record BackupRestoreWiring(
                         parts.session()::image,
                         new PagedOffsetCollector(
                                 parts.coordinators(),
-                                new OffsetBackupCollector(coordinators.queues()::snapshots, parts.session()::image)),
+                                new OffsetBackupCollector(queues::snapshots, parts.session()::image)),
                         partitions.offsets(),
                         parts.registry(),
                         remote.logs()),
@@ -128,8 +131,8 @@ record BackupRestoreWiring(
                 RestoreBucketLister.retrying(remote.callsOn(work), loop::delay),
                 loop,
                 new SecureRandom()::nextLong);
-        CoordinatorOffsetRestorer offsets =
-                new CoordinatorOffsetRestorer(coordinators.shareGroups(), parts.peers(), context);
+        CoordinatorOffsetRestorer offsets = new CoordinatorOffsetRestorer(
+                new ShareGroupService(coordinators.groups(), queues), parts.peers(), context);
         ClusterRestore cluster = new ClusterRestore(
                 context,
                 config.url(),

@@ -16,6 +16,7 @@ import io.lograft.broker.concurrent.Pacer;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.metrics.RemoteStorageMetric;
@@ -75,7 +76,7 @@ public final class RemoteStorageWiring {
     }
 
     /** Adds the option to a broker, and fills the broker's hooks. Backups contain the registry {@code schemas}. */
-    public static void connect(BrokerCore core, SchemaRegistryStore schemas) {
+    public static void connect(BrokerCore core, BrokerQueueService queues, SchemaRegistryStore schemas) {
         GrpcServiceFactory.Parts parts = core.parts();
         BrokerSettings settings = parts.settings().atStart();
         RemoteStorageWiring remote =
@@ -85,6 +86,7 @@ public final class RemoteStorageWiring {
                         parts,
                         core.partitions(),
                         core.coordinators(),
+                        queues,
                         remote,
                         core.threads(),
                         new SchemaRegistryBackupAdapter(schemas))

@@ -2,6 +2,7 @@ package io.lograft.broker.api.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.api.queue.QueueAccessRules;
 import io.lograft.proto.v1.ControllerServiceGrpc;
 import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.Test;
 class IsolatedBrokerCallPolicyTest {
     @Test
     void everyStreamOfClientsEndsAndNoneOfBrokers() {
+        RpcAccessRules rules = new RpcAccessRules();
+        QueueAccessRules.addTo(rules);
+
         assertThat(Stream.of(
                                 LogServiceGrpc.getServiceDescriptor(),
                                 FetchServiceGrpc.getServiceDescriptor(),
@@ -26,7 +30,7 @@ class IsolatedBrokerCallPolicyTest {
                                 ControllerServiceGrpc.getServiceDescriptor(),
                                 TransactionPeerServiceGrpc.getServiceDescriptor())
                         .flatMap(service -> service.getMethods().stream())
-                        .filter(method -> IsolatedBrokerCallPolicy.isEnded(new RpcAccessRules(), method))
+                        .filter(method -> IsolatedBrokerCallPolicy.isEnded(rules, method))
                         .map(method -> method.getBareMethodName()))
                 .containsExactlyInAnyOrder(
                         "Publish",
