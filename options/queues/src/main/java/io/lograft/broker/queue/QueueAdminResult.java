@@ -1,37 +1,32 @@
 package io.lograft.broker.queue;
 
 import io.lograft.model.ErrorCode;
-import java.util.List;
+import io.lograft.proto.v1.QueuePartitionReport;
 
 /**
  * The result of a {@link QueuePartitionAdminOperation} on one partition of a queue.
  *
- * @param status the partition's status after the command
- * @param blockingRecords for {@code Explain}: up to 20 unfinished records, starting with those that hold up the most
- *     later records
- * @param changedCount how many records {@code Retry} or {@code Redrive} has made ready for delivery
+ * @param status the partition after the command, as clients get it
+ * @param hasOwnProgress true if a worker or an operator of this cluster has changed the state. Only in a mirror's topic
+ *     does that outlast a change of the leader
  * @param unfinished for {@code ListUnfinished}, it leaves out finished records above the status's start offset
  */
 public record QueueAdminResult(
         ErrorCode error,
         String message,
-        QueuePartitionStatus status,
-        List<QueueRecordDiagnosis> blockingRecords,
-        long changedCount,
+        QueuePartitionReport status,
+        boolean hasOwnProgress,
         UnfinishedQueueRecords unfinished) {
 
-    public static QueueAdminResult of(QueuePartitionStatus status) {
+    /** Returns a success for a partition that has no progress of its own. */
+    public static QueueAdminResult of(QueuePartitionReport status) {
         return new QueueAdminResult(
-                ErrorCode.NONE, "", status, List.of(), 0, UnfinishedQueueRecords.allFrom(status.startOffset()));
+                ErrorCode.NONE, "", status, false, UnfinishedQueueRecords.allFrom(status.getStartOffset()));
     }
 
     public static QueueAdminResult refused(ErrorCode error, String message) {
+        QueuePartitionReport status = QueueReports.NOT_STARTED;
         return new QueueAdminResult(
-                error,
-                message,
-                QueuePartitionStatus.NOT_STARTED,
-                List.of(),
-                0,
-                UnfinishedQueueRecords.allFrom(QueuePartitionStatus.NOT_STARTED.startOffset()));
+                error, message, status, false, UnfinishedQueueRecords.allFrom(status.getStartOffset()));
     }
 }

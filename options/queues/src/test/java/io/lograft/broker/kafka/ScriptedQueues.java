@@ -10,7 +10,7 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
@@ -22,6 +22,7 @@ import io.lograft.broker.queue.service.WorkerSession;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class ScriptedQueues implements QueueOperations, ServedBroker.Optio
     public final List<QueueAcquireRequest> demands = new ArrayList<>();
     public final Map<Setting<?>, String> settings = new HashMap<>();
     public QueueTopics topics = new QueueTopics(ErrorCode.NONE, "", List.of(ServedBroker.TOPIC));
-    public QueuePartitionStatus status = QueuePartitionStatus.NOT_STARTED;
+    public QueuePartitionReport status = QueueReports.NOT_STARTED;
 
     /** The answer to each demand. Without one, a demand waits until it is ended. */
     public Optional<List<QueueAcquireResult>> records = Optional.of(List.of());

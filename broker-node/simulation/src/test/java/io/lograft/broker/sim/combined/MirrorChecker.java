@@ -240,7 +240,7 @@ final class MirrorChecker {
                         return;
                     }
                     openAudits.remove(source.queue);
-                    long start = Math.min(reply.get().status().startOffset(), end(source.input));
+                    long start = Math.min(reply.get().status().getStartOffset(), end(source.input));
                     long wanted = source.committed().orElse(0L);
                     // A promotion holds nothing, so the standby's retention may have passed the queue since.
                     if (isPromoted && (source.removal == MirroredInput.EXPIRED ? start < wanted : start != wanted)) {

@@ -20,7 +20,6 @@ import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
 import io.lograft.broker.queue.QueueAdminResult;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.offset.OffsetLookupResult;
@@ -232,7 +231,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     @Override
-    public CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition) {
+    public CompletableFuture<QueueAdminResult> queueStatus(String queue, PartitionId partition) {
         return overGrpc().queueStatus(queue, partition);
     }
 

@@ -186,7 +186,7 @@ final class MirrorOwnershipDraws {
                     output,
                     (broker, at) -> broker.queues().command(name, output, new QueuePartitionAdminOperation.Describe()),
                     reply -> judge.accept(reply.filter(report -> report.error() == ErrorCode.NONE)
-                            .map(report -> report.status().startOffset())));
+                            .map(report -> report.status().getStartOffset())));
         } else {
             client.<GroupReply>toCoordinator(
                     InternalTopic.OFFSETS,

@@ -2,7 +2,7 @@ package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimClientLink;
@@ -18,6 +18,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import java.nio.ByteBuffer;
@@ -54,7 +55,7 @@ public final class SimQueues {
     private final Map<String, List<QueuedRecord>> sent = new HashMap<>();
 
     private final Map<PartitionId, List<SimQueueWorker>> workers = new TreeMap<>();
-    private final Map<PartitionId, QueuePartitionStatus> statuses = new HashMap<>();
+    private final Map<PartitionId, QueuePartitionReport> statuses = new HashMap<>();
     private boolean hasStuckKey;
     private boolean isMended;
 
@@ -196,10 +197,10 @@ public final class SimQueues {
     /** What is still open, if the partitions are at rest. */
     public Optional<SimulationFailure> unrest() {
         for (PartitionId partition : cluster.userPartitions()) {
-            QueuePartitionStatus status = statuses.getOrDefault(partition, QueuePartitionStatus.NOT_STARTED);
+            QueuePartitionReport status = statuses.getOrDefault(partition, QueueReports.NOT_STARTED);
             long stuckCount = hasStuckKey ? checker.unfinishedCount(partition, this::isStuck) : 0;
-            if (status.endOffset() < cluster.checker().committedEnd(partition)
-                    || status.lag() > Math.min(stuckCount, status.waiting() + status.behind())) {
+            if (status.getEndOffset() < cluster.checker().committedEnd(partition)
+                    || QueueReports.lag(status) > Math.min(stuckCount, status.getWaiting() + status.getBehind())) {
                 return Optional.of((hasStuckKey ? Invariant.NOTHING_HELD_UP : Invariant.NOTHING_OPEN)
                         .broken(cluster.nameOf(partition) + " has " + status + ", and " + stuckCount
                                 + " records of the stuck key"));
@@ -218,7 +219,7 @@ public final class SimQueues {
                         .values(),
                 !cluster.retention().equals(new RetentionConfig(-1, -1)));
         for (PartitionId partition : cluster.userPartitions()) {
-            checker.verifyFinished(partition, statuses.get(partition).expired());
+            checker.verifyFinished(partition, statuses.get(partition).getExpired());
         }
     }
 

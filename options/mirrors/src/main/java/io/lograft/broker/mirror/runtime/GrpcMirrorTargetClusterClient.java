@@ -11,7 +11,6 @@ import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
@@ -192,9 +191,9 @@ public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, Queu
     }
 
     @Override
-    public CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition) {
+    public CompletableFuture<QueueAdminResult> queueStatus(String queue, PartitionId partition) {
         return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
-                .thenApply(report -> succeeded(report).status());
+                .thenApply(GrpcMirrorTargetClusterClient::succeeded);
     }
 
     private static QueueAdminResult succeeded(QueueAdminResult report) {

@@ -160,8 +160,8 @@ final class MirrorLocalOffsetReader {
                 .map(id -> new Offset(
                         queue,
                         partitions.get(id),
-                        statuses.get(id).startOffset(),
-                        statuses.get(id).expired(),
+                        statuses.get(id).status().getStartOffset(),
+                        statuses.get(id).status().getExpired(),
                         statuses.get(id).hasOwnProgress()))
                 .filter(start -> start.offset() >= 0)
                 .toList();

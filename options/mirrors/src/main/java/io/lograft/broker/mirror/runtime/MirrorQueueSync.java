@@ -58,7 +58,7 @@ final class MirrorQueueSync {
         await(Futures.byKey(
                         wanted.starts().keySet(), partition -> context.peers().queueStart(queue, partition)))
                 .forEach((partition, here) -> {
-                    if (!here.status().hasOwnProgress()) {
+                    if (!here.hasOwnProgress()) {
                         following.put(partition, here.unfinished());
                     }
                 });

@@ -6,7 +6,6 @@ import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
 import io.lograft.broker.queue.QueueAdminResult;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -46,7 +45,7 @@ public interface MirrorTargetClusterClient {
 
     CompletableFuture<List<String>> queueTopics(String queue);
 
-    CompletableFuture<QueuePartitionStatus> queueStatus(String queue, PartitionId partition);
+    CompletableFuture<QueueAdminResult> queueStatus(String queue, PartitionId partition);
 
     /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
     CompletableFuture<List<String>> prepareQueue(String queue);

@@ -9,7 +9,7 @@ import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.queue.QueueAdminResult;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -65,7 +65,7 @@ final class MirrorQueueSyncTest {
                     callCount++;
                     return switch (method.getName()) {
                         case "prepareQueue" -> completedFuture(List.of());
-                        case "queueStart" -> completedFuture(QueueAdminResult.of(QueuePartitionStatus.NOT_STARTED));
+                        case "queueStart" -> completedFuture(QueueAdminResult.of(QueueReports.NOT_STARTED));
                         case "resetQueue" -> completedFuture(null);
                         default -> throw new AssertionError(method.getName());
                     };

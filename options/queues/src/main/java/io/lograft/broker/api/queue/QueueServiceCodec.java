@@ -1,6 +1,5 @@
 package io.lograft.broker.api.queue;
 
-import com.google.protobuf.ByteString;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.queue.QueueAcquireResult;
@@ -8,8 +7,6 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.WorkerIsolation;
@@ -159,40 +156,7 @@ final class QueueServiceCodec {
                     .setFailure(GrpcItemFailureBuilder.of(report.error(), report.message()))
                     .build();
         }
-        QueuePartitionStatus status = report.status();
-        return QueuePartitionReport.newBuilder()
-                .setStartOffset(status.startOffset())
-                .setEndOffset(status.endOffset())
-                .setReady(status.ready())
-                .setLeased(status.leased())
-                .setWaiting(status.waiting())
-                .setDelayed(status.delayed())
-                .setBehind(status.behind())
-                .setDying(status.dying())
-                .setDead(status.dead())
-                .setExpired(status.expired())
-                .setOldestAgeMs(status.oldestAgeMs())
-                .setObstacle(status.blockedReason())
-                .setUnreadableDelays(status.unreadableDelays())
-                .addAllHoldups(report.blockingRecords().stream()
-                        .map(QueueServiceCodec::unfinished)
-                        .toList())
-                .setChangedCount(report.changedCount())
-                .build();
-    }
-
-    private static QueuePartitionReport.Unfinished unfinished(QueueRecordDiagnosis diagnosis) {
-        QueuePartitionReport.Unfinished.Builder message = QueuePartitionReport.Unfinished.newBuilder()
-                .setOffset(diagnosis.offset())
-                .setCause(diagnosis.cause().name())
-                .setAttempts(diagnosis.attempts())
-                .setMember(diagnosis.member())
-                .setSinceMs(diagnosis.sinceMs())
-                .setUntilMs(diagnosis.untilMs())
-                .setBehind(diagnosis.behind())
-                .setReason(diagnosis.reason());
-        diagnosis.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
-        return message.build();
+        return report.status();
     }
 
     static DescribeQueueResponse.Member member(GroupOverview.Member member) {

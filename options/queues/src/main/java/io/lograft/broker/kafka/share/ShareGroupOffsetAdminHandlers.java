@@ -8,7 +8,7 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.broker.queue.service.ShareGroupService;
@@ -16,6 +16,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,21 +124,24 @@ final class ShareGroupOffsetAdminHandlers {
 
     private DescribeShareGroupOffsetsResponsePartition described(
             KafkaRequestContext call, String topic, int number, QueueAdminResult report) {
-        QueuePartitionStatus status = report.status();
+        QueuePartitionReport status = report.status();
         // Kafka's admin client expects -1 for a partition that does not exist.
         ErrorCode error = report.error() == ErrorCode.UNKNOWN_PARTITION ? ErrorCode.NONE : report.error();
         int leaderEpoch = cluster.image()
                 .partition(cluster.partition(topic, Uuid.ZERO_UUID, number))
-                .filter(partition -> status.isStarted())
+                .filter(partition -> QueueReports.isStarted(status))
                 .map(PartitionImage::leaderEpoch)
                 .orElse(-1);
         var described = new DescribeShareGroupOffsetsResponsePartition();
         UnfinishedQueueRecordsTag.add(described, report.unfinished());
         return described
                 .setPartitionIndex(number)
-                .setStartOffset(status.startOffset())
+                .setStartOffset(status.getStartOffset())
                 .setLeaderEpoch(leaderEpoch)
-                .setLag(status.isStarted() && call.version() >= FIRST_VERSION_WITH_LAG ? status.lag() : -1)
+                .setLag(
+                        QueueReports.isStarted(status) && call.version() >= FIRST_VERSION_WITH_LAG
+                                ? QueueReports.lag(status)
+                                : -1)
                 .setErrorCode(KafkaErrors.code(call.api(), error))
                 .setErrorMessage(error == ErrorCode.NONE ? null : report.message());
     }

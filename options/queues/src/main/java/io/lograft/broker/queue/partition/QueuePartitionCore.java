@@ -13,8 +13,6 @@ import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.RedriveCounts;
@@ -23,6 +21,7 @@ import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -409,11 +408,11 @@ public final class QueuePartitionCore {
      * Returns the partition's status. {@code shellBlockedReason} is the shell's reason why the partition is blocked, or
      * empty.
      */
-    public QueuePartitionStatus status(String shellBlockedReason, QueueClockReading time) {
+    public QueuePartitionReport status(String shellBlockedReason, QueueClockReading time) {
         // Markers and empty batches at the scan's place are no lag.
         prepareRecords(1, time.wallMs());
         return statusReporter.status(
-                shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, hasOwnProgress, time.wallMs());
+                shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, time.wallMs());
     }
 
     /** Names the first record that has used up its attempts and is kept for lack of a dead-letter topic, or is empty. */
@@ -468,14 +467,17 @@ public final class QueuePartitionCore {
                     shellBlockedReason.isEmpty() ? "the records cannot be read or stored yet" : shellBlockedReason);
         }
         hasOwnProgress |= changedCount > 0;
-        List<QueueRecordDiagnosis> blockingRecords = command instanceof QueuePartitionAdminOperation.Explain
+        List<QueuePartitionReport.Unfinished> blockingRecords = command instanceof QueuePartitionAdminOperation.Explain
                 ? statusReporter.blockingRecords(isSelected, time)
                 : List.of();
-        QueuePartitionStatus status = status(shellBlockedReason, time);
+        QueuePartitionReport status = status(shellBlockedReason, time).toBuilder()
+                .addAllHoldups(blockingRecords)
+                .setChangedCount(changedCount)
+                .build();
         UnfinishedQueueRecords left = command instanceof QueuePartitionAdminOperation.ListUnfinished
                 ? statusReporter.unfinishedRecords(UnfinishedQueueRecords.MIRRORED_ENTRIES_MAX)
-                : UnfinishedQueueRecords.allFrom(status.startOffset());
-        return new QueueAdminResult(ErrorCode.NONE, "", status, blockingRecords, changedCount, left);
+                : UnfinishedQueueRecords.allFrom(status.getStartOffset());
+        return new QueueAdminResult(ErrorCode.NONE, "", status, hasOwnProgress, left);
     }
 
     private long endPauses(Predicate<OpenQueueRecord> isSelected) {

@@ -1,13 +1,11 @@
 package io.lograft.broker.queue.partition;
 
+import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueClockReading;
-import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.record.DecodedRecord;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +20,7 @@ import java.util.function.Predicate;
  */
 final class QueueStatusReporter {
     private static final int BLOCKING_RECORDS_MAX = 20;
+    private static final int KEY_BYTES_MAX = 1024;
 
     private record Candidate(OpenQueueRecord record, long behind) {
         static final Comparator<Candidate> LEAST_FIRST = Comparator.comparingLong(Candidate::behind)
@@ -39,26 +38,30 @@ final class QueueStatusReporter {
         this.scan = scan;
     }
 
-    QueuePartitionStatus status(String blockedReason, boolean hasOwnProgress, long wallMs) {
+    QueuePartitionReport status(String blockedReason, long wallMs) {
         OpenQueueRecordLookup records = unfinished.records();
         long dueDelays = dueCount(OpenQueueRecord.State.DELAYED, wallMs);
         long duePauses = dueCount(OpenQueueRecord.State.PAUSED, wallMs);
         long endOffset = Math.max(scan.next, log.endOffset());
-        return new QueuePartitionStatus(
-                startOffset(),
-                endOffset,
-                unfinished.readyCount() + dueDelays + duePauses + log.gaps().countBetween(scan.next, endOffset),
-                records.count(OpenQueueRecord.State.LEASED),
-                records.count(OpenQueueRecord.State.PAUSED) - duePauses,
-                records.count(OpenQueueRecord.State.DELAYED) - dueDelays,
-                records.count(OpenQueueRecord.State.QUEUED) + unfinished.lanes().behindRecordCount(),
-                records.count(OpenQueueRecord.State.DYING),
-                unfinished.deadCount(),
-                unfinished.expiredCount(),
-                Math.max(0, wallMs - oldestSinceMs(wallMs)),
-                blockedReason,
-                scan.unreadableDelays,
-                hasOwnProgress);
+        return QueuePartitionReport.newBuilder()
+                .setStartOffset(startOffset())
+                .setEndOffset(endOffset)
+                .setReady(unfinished.readyCount()
+                        + dueDelays
+                        + duePauses
+                        + log.gaps().countBetween(scan.next, endOffset))
+                .setLeased(records.count(OpenQueueRecord.State.LEASED))
+                .setWaiting(records.count(OpenQueueRecord.State.PAUSED) - duePauses)
+                .setDelayed(records.count(OpenQueueRecord.State.DELAYED) - dueDelays)
+                .setBehind(records.count(OpenQueueRecord.State.QUEUED)
+                        + unfinished.lanes().behindRecordCount())
+                .setDying(records.count(OpenQueueRecord.State.DYING))
+                .setDead(unfinished.deadCount())
+                .setExpired(unfinished.expiredCount())
+                .setOldestAgeMs(Math.max(0, wallMs - oldestSinceMs(wallMs)))
+                .setObstacle(blockedReason)
+                .setUnreadableDelays(scan.unreadableDelays)
+                .build();
     }
 
     private long dueCount(OpenQueueRecord.State state, long wallMs) {
@@ -98,7 +101,8 @@ final class QueueStatusReporter {
         return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.nextDueMs());
     }
 
-    List<QueueRecordDiagnosis> blockingRecords(Predicate<OpenQueueRecord> isSelected, QueueClockReading time) {
+    List<QueuePartitionReport.Unfinished> blockingRecords(
+            Predicate<OpenQueueRecord> isSelected, QueueClockReading time) {
         PriorityQueue<Candidate> worst = new PriorityQueue<>(Candidate.LEAST_FIRST);
         Set<QueueKeyBacklog> seen = new HashSet<>();
         unfinished.records().forEach(record -> {
@@ -116,34 +120,32 @@ final class QueueStatusReporter {
                 .toList();
     }
 
-    private QueueRecordDiagnosis describe(OpenQueueRecord record, long behind, QueueClockReading time) {
-        QueueRecordDiagnosis.Cause cause = switch (record.state()) {
-            case LEASED -> QueueRecordDiagnosis.Cause.LEASED;
-            case DYING -> QueueRecordDiagnosis.Cause.DYING;
-            case PAUSED ->
-                record.dueMs > time.wallMs() ? QueueRecordDiagnosis.Cause.WAITING : QueueRecordDiagnosis.Cause.READY;
-            case DELAYED ->
-                record.dueMs > time.wallMs() ? QueueRecordDiagnosis.Cause.DELAYED : QueueRecordDiagnosis.Cause.READY;
-            case READY, QUEUED, DONE -> QueueRecordDiagnosis.Cause.READY;
+    private QueuePartitionReport.Unfinished describe(OpenQueueRecord record, long behind, QueueClockReading time) {
+        String cause = switch (record.state()) {
+            case LEASED -> "LEASED";
+            case DYING -> "DYING";
+            case PAUSED -> record.dueMs > time.wallMs() ? "WAITING" : "READY";
+            case DELAYED -> record.dueMs > time.wallMs() ? "DELAYED" : "READY";
+            case READY, QUEUED, DONE -> "READY";
         };
         QueueLeaseTracker.Lease lease = record.lease;
-        return new QueueRecordDiagnosis(
-                record.offset,
-                keyAt(record.offset),
-                cause,
-                record.attempts,
-                lease == null ? "" : lease.holder.member(),
-                lease == null ? 0 : lease.sinceWallMs,
-                lease == null ? record.dueMs : time.wallMs() + lease.endMs - time.nowMs(),
-                behind,
-                record.reason);
+        QueuePartitionReport.Unfinished.Builder described = QueuePartitionReport.Unfinished.newBuilder()
+                .setOffset(record.offset)
+                .setCause(cause)
+                .setAttempts(record.attempts)
+                .setMember(lease == null ? "" : lease.holder.member())
+                .setSinceMs(lease == null ? 0 : lease.sinceWallMs)
+                .setUntilMs(lease == null ? record.dueMs : time.wallMs() + lease.endMs - time.nowMs())
+                .setBehind(behind)
+                .setReason(record.reason);
+        keyAt(record.offset).ifPresent(described::setKey);
+        return described.build();
     }
 
-    private Optional<ByteBuffer> keyAt(long offset) {
+    private Optional<ByteString> keyAt(long offset) {
         return log.batchAt(offset)
                 .map(batch -> batch.records(Set.of(offset)).get(offset))
                 .map(DecodedRecord::key)
-                .map(key ->
-                        ByteBuffer.wrap(Arrays.copyOf(key, Math.min(key.length, QueueRecordDiagnosis.KEY_BYTES_MAX))));
+                .map(key -> ByteString.copyFrom(key, 0, Math.min(key.length, KEY_BYTES_MAX)));
     }
 }

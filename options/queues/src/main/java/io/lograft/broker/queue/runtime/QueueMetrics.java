@@ -1,14 +1,14 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.util.List;
 
 /** Formats the metrics of the queue partitions that this broker leads. */
 public final class QueueMetrics {
     /** One partition of a queue. */
-    public record Sample(String queue, TopicPartition partition, QueuePartitionStatus status) {}
+    public record Sample(String queue, TopicPartition partition, QueuePartitionReport status) {}
 
     private QueueMetrics() {}
 
@@ -22,17 +22,17 @@ public final class QueueMetrics {
             String queue = sample.queue();
             String topic = sample.partition().topic();
             String partition = Integer.toString(sample.partition().partition());
-            QueuePartitionStatus status = sample.status();
-            records.add(status.ready(), queue, topic, partition, "ready");
-            records.add(status.leased(), queue, topic, partition, "leased");
-            records.add(status.waiting(), queue, topic, partition, "waiting");
-            records.add(status.delayed(), queue, topic, partition, "delayed");
-            records.add(status.behind(), queue, topic, partition, "behind");
-            records.add(status.dying(), queue, topic, partition, "dying");
-            oldest.add(status.oldestAgeMs() / 1_000.0, queue, topic, partition);
-            dead.add(status.dead(), queue, topic, partition);
-            expired.add(status.expired(), queue, topic, partition);
-            unreadable.add(status.unreadableDelays(), queue, topic, partition);
+            QueuePartitionReport status = sample.status();
+            records.add(status.getReady(), queue, topic, partition, "ready");
+            records.add(status.getLeased(), queue, topic, partition, "leased");
+            records.add(status.getWaiting(), queue, topic, partition, "waiting");
+            records.add(status.getDelayed(), queue, topic, partition, "delayed");
+            records.add(status.getBehind(), queue, topic, partition, "behind");
+            records.add(status.getDying(), queue, topic, partition, "dying");
+            oldest.add(status.getOldestAgeMs() / 1_000.0, queue, topic, partition);
+            dead.add(status.getDead(), queue, topic, partition);
+            expired.add(status.getExpired(), queue, topic, partition);
+            unreadable.add(status.getUnreadableDelays(), queue, topic, partition);
         }
         return records.text() + oldest.text() + dead.text() + expired.text() + unreadable.text();
     }

@@ -5,7 +5,7 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionAdminOperation.Reset.Cause;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.queue.partition.UnfinishedQueueRecordPages;
@@ -15,6 +15,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueReset;
 import java.util.function.Consumer;
 
@@ -78,7 +79,8 @@ final class QueuePartitionAdminHandler {
                 queue.find(partition, this::refused).ifPresent(term -> reset(term, reset));
             case QueuePartitionAdminOperation.Delete delete ->
                 queue.find(partition, this::refused)
-                        .ifPresent(term -> replace(term, QueueReset.newBuilder(), QueuePartitionStatus.NOT_STARTED));
+                        .ifPresent(term ->
+                                replace(term, QueueReset.newBuilder(), QueueAdminResult.of(QueueReports.NOT_STARTED)));
             case QueuePartitionAdminOperation.Start start ->
                 queue.find(partition, this::refused).ifPresent(term -> start(term, start));
             default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
@@ -107,7 +109,7 @@ final class QueuePartitionAdminHandler {
 
     private void run(QueuePartitionAdminOperation command, QueuePartitionRuntime loaded, QueueClockReading time) {
         QueueAdminResult report = loaded.core.run(command, loaded.blockedReason(time), time);
-        if (report.changedCount() == 0) {
+        if (report.status().getChangedCount() == 0) {
             respond.accept(report);
         } else {
             loaded.writer.whenStored((code, message) ->
@@ -140,27 +142,23 @@ final class QueuePartitionAdminHandler {
         UnfinishedQueueRecordPages.write(unfinished)
                 .forEach((number, page) ->
                         state.addPagesBuilder().setNumber(number).setContent(ByteString.copyFrom(page)));
-        QueuePartitionStatus status = new QueuePartitionStatus(
-                unfinished.startOffset(),
-                endOffset,
-                unfinished.countBelow(endOffset, term.partition.gaps()),
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
+        QueuePartitionReport status = QueuePartitionReport.newBuilder()
+                .setStartOffset(unfinished.startOffset())
+                .setEndOffset(endOffset)
+                .setReady(unfinished.countBelow(endOffset, term.partition.gaps()))
+                .build();
+        QueueAdminResult result = new QueueAdminResult(
+                ErrorCode.NONE,
                 "",
-                0,
-                reset.cause() == Cause.OPERATOR);
-        enrol(term, () -> replace(term, state, status));
+                status,
+                reset.cause() == Cause.OPERATOR,
+                UnfinishedQueueRecords.allFrom(unfinished.startOffset()));
+        enrol(term, () -> replace(term, state, result));
     }
 
-    private void replace(QueuePartitionLeadership term, QueueReset.Builder reset, QueuePartitionStatus status) {
+    private void replace(QueuePartitionLeadership term, QueueReset.Builder reset, QueueAdminResult result) {
         reset.setLeaderEpoch(term.epoch).setMetadataIndex(term.image().index());
-        sendToStore(term, term.newRequest().setReset(reset).build(), () -> respond.accept(QueueAdminResult.of(status)));
+        sendToStore(term, term.newRequest().setReset(reset).build(), () -> respond.accept(result));
     }
 
     private void sendToStore(QueuePartitionLeadership term, AskAboutQueueRequest request, Runnable then) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueueDeliverySettings;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -16,6 +16,7 @@ import io.lograft.model.Failure;
 import io.lograft.model.Problem;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueTopicEnrolment;
 import io.lograft.proto.v1.QueueTopicValue;
 import java.nio.BufferUnderflowException;
@@ -163,7 +164,7 @@ final class QueuePartitionLeadership {
     }
 
     /** All records that a first worker would get count as ready. */
-    Optional<QueuePartitionStatus> statusBeforeStart(QueueClockReading time) {
+    Optional<QueuePartitionReport> statusBeforeStart(QueueClockReading time) {
         if (futureStart.isEmpty()) {
             return Optional.empty();
         }
@@ -174,8 +175,11 @@ final class QueuePartitionLeadership {
         long sinceMs = log.timestampAt(start);
         log.close();
         long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
-        return Optional.of(new QueuePartitionStatus(
-                -1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0, false));
+        return Optional.of(QueueReports.NOT_STARTED.toBuilder()
+                .setEndOffset(end)
+                .setReady(log.gaps().countBetween(start, end))
+                .setOldestAgeMs(ageMs)
+                .build());
     }
 
     void failed(ErrorCode code, String message) {

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionAdminOperation.Reset.Cause;
-import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.UnfinishedQueueRecords;
 import io.lograft.broker.queue.store.QueueStateRequestRouter;
 import io.lograft.model.ErrorCode;
@@ -14,8 +12,6 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueuePeerCommand;
-import io.lograft.proto.v1.QueuePeerHoldup;
-import io.lograft.proto.v1.QueuePeerStatus;
 import io.lograft.wire.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -124,43 +120,11 @@ final class QueuePeerMessageCodec {
         if (report.error() != ErrorCode.NONE) {
             return refusal(report.error(), report.message());
         }
-        QueuePartitionStatus status = report.status();
-        return AskAboutQueueResponse.newBuilder()
-                .setStatus(QueuePeerStatus.newBuilder()
-                        .setStartOffset(status.startOffset())
-                        .setEndOffset(status.endOffset())
-                        .setReady(status.ready())
-                        .setLeased(status.leased())
-                        .setWaiting(status.waiting())
-                        .setUnreadableDelays(status.unreadableDelays())
-                        .setDelayed(status.delayed())
-                        .setBehind(status.behind())
-                        .setDying(status.dying())
-                        .setDead(status.dead())
-                        .setExpired(status.expired())
-                        .setOldestAgeMs(status.oldestAgeMs())
-                        .setObstacle(status.blockedReason())
-                        .setHasOwnProgress(status.hasOwnProgress()))
-                .addAllHoldups(report.blockingRecords().stream()
-                        .map(QueuePeerMessageCodec::message)
-                        .toList())
-                .setChangedCount(report.changedCount())
+        return LegacyQueueAnswers.withOldFields(AskAboutQueueResponse.newBuilder()
+                .setReport(report.status())
+                .setHasOwnProgress(report.hasOwnProgress())
                 .setUnfinished(ByteString.copyFrom(report.unfinished().encode()))
-                .build();
-    }
-
-    private static QueuePeerHoldup message(QueueRecordDiagnosis blocking) {
-        QueuePeerHoldup.Builder message = QueuePeerHoldup.newBuilder()
-                .setOffset(blocking.offset())
-                .setCause(blocking.cause().name())
-                .setAttempts(blocking.attempts())
-                .setMember(blocking.member())
-                .setSinceMs(blocking.sinceMs())
-                .setUntilMs(blocking.untilMs())
-                .setBehind(blocking.behind())
-                .setReason(blocking.reason());
-        blocking.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
-        return message.build();
+                .build());
     }
 
     static QueueAdminResult report(AskAboutQueueResponse response) {
@@ -168,43 +132,14 @@ final class QueuePeerMessageCodec {
             return QueueAdminResult.refused(
                     error(response), response.getFailure().getMessage());
         }
-        QueuePeerStatus status = response.getStatus();
+        AskAboutQueueResponse answer = response.hasReport() ? response : LegacyQueueAnswers.withReport(response);
         return new QueueAdminResult(
                 ErrorCode.NONE,
                 "",
-                new QueuePartitionStatus(
-                        status.getStartOffset(),
-                        status.getEndOffset(),
-                        status.getReady(),
-                        status.getLeased(),
-                        status.getWaiting(),
-                        status.getDelayed(),
-                        status.getBehind(),
-                        status.getDying(),
-                        status.getDead(),
-                        status.getExpired(),
-                        status.getOldestAgeMs(),
-                        status.getObstacle(),
-                        status.getUnreadableDelays(),
-                        status.getHasOwnProgress()),
-                response.getHoldupsList().stream()
-                        .map(QueuePeerMessageCodec::blockingRecord)
-                        .toList(),
-                response.getChangedCount(),
+                answer.getReport(),
+                answer.getHasOwnProgress(),
                 UnfinishedQueueRecords.decode(
-                        status.getStartOffset(), response.getUnfinished().toByteArray()));
-    }
-
-    private static QueueRecordDiagnosis blockingRecord(QueuePeerHoldup message) {
-        return new QueueRecordDiagnosis(
-                message.getOffset(),
-                key(message.hasKey(), message.getKey()),
-                QueueRecordDiagnosis.Cause.valueOf(message.getCause()),
-                message.getAttempts(),
-                message.getMember(),
-                message.getSinceMs(),
-                message.getUntilMs(),
-                message.getBehind(),
-                message.getReason());
+                        answer.getReport().getStartOffset(),
+                        answer.getUnfinished().toByteArray()));
     }
 }

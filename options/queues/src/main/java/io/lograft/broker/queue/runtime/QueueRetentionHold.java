@@ -1,6 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionHold;
@@ -135,7 +136,7 @@ final class QueueRetentionHold implements RetentionHold {
                     partition.id(), starts, (loaded, time) -> loaded.giveUpBelow(target, time, progress), why -> {
                         if (why.code() != ErrorCode.NONE) {
                             progress.accept(Progress.UNKNOWN);
-                        } else if (queue.statusBeforeStart(partition.id()).lag() > 0) {
+                        } else if (QueueReports.lag(queue.statusBeforeStart(partition.id())) > 0) {
                             giveUp(queue, true, progress);
                         } else {
                             progress.accept(Progress.NO_READER);

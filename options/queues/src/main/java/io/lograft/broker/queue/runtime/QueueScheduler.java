@@ -3,7 +3,7 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueueDeliverySettings;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -11,6 +11,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +129,10 @@ final class QueueScheduler {
     }
 
     /** Returns the status of a partition that was just found to have no state. */
-    QueuePartitionStatus statusBeforeStart(PartitionId id) {
+    QueuePartitionReport statusBeforeStart(PartitionId id) {
         return Optional.ofNullable(partitions.get(id))
                 .flatMap(term -> term.statusBeforeStart(time()))
-                .orElse(QueuePartitionStatus.NOT_STARTED);
+                .orElse(QueueReports.NOT_STARTED);
     }
 
     void release(WorkerSessionRuntime worker) {

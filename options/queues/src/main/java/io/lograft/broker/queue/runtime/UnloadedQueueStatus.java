@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueueClockReading;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.partition.QueuePartitionCore;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.proto.v1.QueuePartitionReport;
 
 /**
  * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. Such a partition has no
@@ -12,7 +12,7 @@ import io.lograft.broker.replica.runtime.ReplicaReadBounds;
  * @param highWatermark the log's high watermark when the state was unloaded
  * @param nextDueInMs the time from the unloading until the next record is due; Long.MAX_VALUE for never
  */
-record UnloadedQueueStatus(QueuePartitionStatus last, long atMs, long highWatermark, long nextDueInMs) {
+record UnloadedQueueStatus(QueuePartitionReport last, long atMs, long highWatermark, long nextDueInMs) {
 
     static UnloadedQueueStatus of(QueuePartitionCore core, ReplicaReadBounds view, QueueClockReading time) {
         return new UnloadedQueueStatus(
@@ -25,26 +25,16 @@ record UnloadedQueueStatus(QueuePartitionStatus last, long atMs, long highWaterm
      */
     boolean isOutdated(ReplicaReadBounds view, QueueClockReading time) {
         boolean mayWait = view.highWatermark() > highWatermark || time.nowMs() - atMs >= nextDueInMs;
-        return view.logStartOffset() > last.startOffset() || (last.oldestAgeMs() == 0 && mayWait);
+        return view.logStartOffset() > last.getStartOffset() || (last.getOldestAgeMs() == 0 && mayWait);
     }
 
     /** New records count as ready. */
-    QueuePartitionStatus status(ReplicaReadBounds view, QueueClockReading time) {
+    QueuePartitionReport status(ReplicaReadBounds view, QueueClockReading time) {
         long added = Math.max(0, view.highWatermark() - highWatermark);
-        return new QueuePartitionStatus(
-                last.startOffset(),
-                last.endOffset() + added,
-                last.ready() + added,
-                last.leased(),
-                last.waiting(),
-                last.delayed(),
-                last.behind(),
-                last.dying(),
-                last.dead(),
-                last.expired(),
-                last.oldestAgeMs() == 0 ? 0 : last.oldestAgeMs() + time.nowMs() - atMs,
-                last.blockedReason(),
-                last.unreadableDelays(),
-                last.hasOwnProgress());
+        return last.toBuilder()
+                .setEndOffset(last.getEndOffset() + added)
+                .setReady(last.getReady() + added)
+                .setOldestAgeMs(last.getOldestAgeMs() == 0 ? 0 : last.getOldestAgeMs() + time.nowMs() - atMs)
+                .build();
     }
 }

@@ -217,7 +217,7 @@ final class DeadLetterGuardTest {
         bench.cluster.pass(2_000);
         assertThat(bench.cluster.replica(letters).view().highWatermark()).isEqualTo(1);
         assertThat(bench.run(invoices, new QueuePartitionAdminOperation.Describe())
-                        .blockedReason())
+                        .getObstacle())
                 .contains("their group may not write");
     }
 
@@ -236,7 +236,7 @@ final class DeadLetterGuardTest {
         bench.cluster.pass(2_000);
         assertThat(bench.cluster.replica(letters).view().highWatermark()).isZero();
         assertThat(bench.run(secret, new QueuePartitionAdminOperation.Describe())
-                        .blockedReason())
+                        .getObstacle())
                 .contains("may not read this topic");
         assertThat(bench.cluster.replica(secret).unserved().unserved())
                 .as("what the cluster's health is told")

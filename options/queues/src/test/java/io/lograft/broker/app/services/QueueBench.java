@@ -6,7 +6,6 @@ import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
@@ -23,6 +22,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -69,7 +69,7 @@ final class QueueBench {
         return cluster.queuesOf(cluster.member(new BrokerId(1)));
     }
 
-    QueuePartitionStatus run(PartitionId partition, QueuePartitionAdminOperation command) {
+    QueuePartitionReport run(PartitionId partition, QueuePartitionAdminOperation command) {
         QueueAdminResult report = cluster.await(queues().command(QUEUE, partition, command));
         assertThat(report.message()).isEmpty();
         return report.status();

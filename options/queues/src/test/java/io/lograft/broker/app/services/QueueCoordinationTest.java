@@ -9,7 +9,7 @@ import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
@@ -33,6 +33,7 @@ import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -134,13 +135,13 @@ final class QueueCoordinationTest {
         return cluster.queuesOf(cluster.member(storeBroker));
     }
 
-    private QueuePartitionStatus run(PartitionId id, QueuePartitionAdminOperation command) {
+    private QueuePartitionReport run(PartitionId id, QueuePartitionAdminOperation command) {
         QueueAdminResult report = cluster.await(elsewhere().command(QUEUE, id, command));
         assertThat(report.message()).isEmpty();
         return report.status();
     }
 
-    private QueuePartitionStatus status() {
+    private QueuePartitionReport status() {
         return run(partition, new QueuePartitionAdminOperation.Describe());
     }
 
@@ -345,17 +346,17 @@ final class QueueCoordinationTest {
         cluster.silent.add(storeBroker);
 
         assertThat(settle(worker, 0, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        assertThat(status().blockedReason()).contains("the queue's state");
+        assertThat(status().getObstacle()).contains("the queue's state");
         cluster.silent.clear();
         cluster.pass(10_000);
-        assertThat(status().blockedReason()).isEmpty();
+        assertThat(status().getObstacle()).isEmpty();
     }
 
     @Test
     void theLatestOffsetIsStoredAtOnceAndAddedPartitionsStartAtTheirFirstRecord() {
         set("share.auto.offset.reset", "latest");
         produce("before");
-        assertThat(status().isStarted()).isFalse();
+        assertThat(QueueReports.isStarted(status())).isFalse();
         run(partition, new QueuePartitionAdminOperation.Start());
         produce("after");
         cluster.metadata.carryOut(new MetadataCommand.AddPartitions("orders", 4, 0, 0));
@@ -363,8 +364,7 @@ final class QueueCoordinationTest {
         produce(new PartitionId(topic, 3), "added", 1);
 
         assertThat(take(worker("one")).first()).isEqualTo(1);
-        assertThat(run(new PartitionId(topic, 3), new QueuePartitionAdminOperation.Start())
-                        .lag())
+        assertThat(QueueReports.lag(run(new PartitionId(topic, 3), new QueuePartitionAdminOperation.Start())))
                 .isEqualTo(1);
     }
 
@@ -420,7 +420,7 @@ final class QueueCoordinationTest {
                 .containsExactly("orders");
 
         assertThat(settle(worker, 0, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.LEASE_LOST);
-        assertThat(status().isStarted()).isFalse();
+        assertThat(QueueReports.isStarted(status())).isFalse();
         assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
     }
 
@@ -430,7 +430,7 @@ final class QueueCoordinationTest {
         produce(partition, "a", 3, new RecordHeader("trace", bytes("t")));
         WorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
-        assertThat(status().blockedReason()).contains("'dlq.billing' does not exist");
+        assertThat(status().getObstacle()).contains("'dlq.billing' does not exist");
 
         // The letter is written, but the store does not learn that before the restart. The topic grows meanwhile.
         PartitionId letters = createDeadLetterTopic();
@@ -442,10 +442,10 @@ final class QueueCoordinationTest {
         cluster.metadata.carryOut(new MetadataCommand.AddPartitions("dlq.billing", 3, 0, 0));
         cluster.restartAll();
         cluster.isLost = message -> false;
-        assertThat(status().dying()).isEqualTo(1);
+        assertThat(status().getDying()).isEqualTo(1);
         cluster.pass(1_000);
 
-        assertThat(status().dead()).isEqualTo(1);
+        assertThat(status().getDead()).isEqualTo(1);
         assertThat(partition.partition())
                 .as("the partition that a new letter goes to")
                 .isPositive();
@@ -492,19 +492,19 @@ final class QueueCoordinationTest {
         cluster.pass(1_000);
 
         assertThat(cluster.replica(letters).view().highWatermark()).isZero();
-        assertThat(status().dying()).isEqualTo(1);
-        assertThat(status().blockedReason()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
+        assertThat(status().getDying()).isEqualTo(1);
+        assertThat(status().getObstacle()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
 
         produce("b");
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
         assertThat(records(letters)).extracting(DecodedRecord::key).containsExactly(bytes("b"));
-        assertThat(status().blockedReason()).contains("offset 0");
+        assertThat(status().getObstacle()).contains("offset 0");
 
         set("errors.deadletterqueue.copy.record.enable", "false");
         cluster.pass(6_000);
         assertThat(records(letters)).hasSize(2);
-        assertThat(status().blockedReason()).isEmpty();
+        assertThat(status().getObstacle()).isEmpty();
     }
 
     @Test
@@ -525,13 +525,13 @@ final class QueueCoordinationTest {
         cluster.pass(2_000);
         assertThat(take(worker).first()).isEqualTo(2);
         assertThat(settle(worker, 2, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.NONE);
-        assertThat(status().dying()).isEqualTo(1);
-        assertThat(status().blockedReason()).contains("dead letters cannot be written");
+        assertThat(status().getDying()).isEqualTo(1);
+        assertThat(status().getObstacle()).contains("dead letters cannot be written");
 
         cluster.members().forEach(member -> member.diskBudget().withhold(0));
         assertThat(take(worker).first()).isEqualTo(1);
         assertThat(records(letters)).hasSize(1);
-        assertThat(status().blockedReason()).isEmpty();
+        assertThat(status().getObstacle()).isEmpty();
     }
 
     @Test

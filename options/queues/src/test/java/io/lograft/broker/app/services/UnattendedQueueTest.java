@@ -3,12 +3,13 @@ package io.lograft.broker.app.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.runtime.QueueMetrics;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ final class UnattendedQueueTest {
         assertThat(List.of(jobs, unread, added))
                 .extracting(id -> view(id).logStartOffset())
                 .containsExactly(3_001L, 1L, 1L);
-        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).getExpired())
                 .isZero();
     }
 
@@ -71,7 +72,7 @@ final class UnattendedQueueTest {
         assertThat(view(jobs).logStartOffset()).isZero();
 
         bench.cluster.pass(300_000);
-        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).getExpired())
                 .isEqualTo(1);
     }
 
@@ -81,11 +82,11 @@ final class UnattendedQueueTest {
         bench.set("errors.deadletterqueue.expired.enable", "false");
         bench.produce(jobs, List.of("a"));
         bench.cluster.pass(EXPIRED_MS);
-        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).getExpired())
                 .isEqualTo(1);
     }
 
-    private List<QueuePartitionStatus> metrics(PartitionId id) {
+    private List<QueuePartitionReport> metrics(PartitionId id) {
         return bench
                 .cluster
                 .await(bench.cluster.queuesOf(bench.cluster.leaderOf(id)).samples())
@@ -99,10 +100,10 @@ final class UnattendedQueueTest {
         bench.produce(id, List.of("a", "b"));
         bench.cluster.pass(7_000);
         assertThat(metrics(id)).singleElement().satisfies(status -> {
-            assertThat(status.lag()).isEqualTo(2);
-            assertThat(status.oldestAgeMs()).isBetween(7_000L, 8_000L);
+            assertThat(QueueReports.lag(status)).isEqualTo(2);
+            assertThat(status.getOldestAgeMs()).isBetween(7_000L, 8_000L);
         });
-        assertThat(bench.run(id, new QueuePartitionAdminOperation.Describe()).lag())
+        assertThat(QueueReports.lag(bench.run(id, new QueuePartitionAdminOperation.Describe())))
                 .isEqualTo(2);
     }
 

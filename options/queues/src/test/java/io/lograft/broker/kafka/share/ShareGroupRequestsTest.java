@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.stream.Stream;
@@ -109,7 +109,15 @@ final class ShareGroupRequestsTest {
     void theLagCountsAllUnfinishedRecordsInTheVersionsThatHaveIt() {
         broker.allowTransactions();
         heartbeat(0);
-        queues.status = new QueuePartitionStatus(4, 100, 10, 2, 1, 0, 7, 0, 3, 0, 0, "", 0, false);
+        queues.status = QueuePartitionReport.newBuilder()
+                .setStartOffset(4)
+                .setEndOffset(100)
+                .setReady(10)
+                .setLeased(2)
+                .setWaiting(1)
+                .setBehind(7)
+                .setDead(3)
+                .build();
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(QUEUE)

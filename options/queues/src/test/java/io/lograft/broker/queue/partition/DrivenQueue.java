@@ -11,13 +11,13 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.model.Isolation;
+import io.lograft.proto.v1.QueuePartitionReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +166,7 @@ final class DrivenQueue {
         return pages.values().stream().mapToInt(ByteBuffer::remaining).sum();
     }
 
-    QueuePartitionStatus status() {
+    QueuePartitionReport status() {
         return core.status("", time());
     }
 

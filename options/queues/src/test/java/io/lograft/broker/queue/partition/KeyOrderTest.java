@@ -10,10 +10,11 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.testing.TestSeeds;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
@@ -53,18 +54,21 @@ final class KeyOrderTest {
         assertThat(queue.storedBytes()).isLessThan(1_000);
         queue.write();
         queue.failOver();
-        QueueRecordDiagnosis holdup = queue.run(new QueuePartitionAdminOperation.Explain(Optional.empty()))
-                .blockingRecords()
+        QueuePartitionReport.Unfinished holdup = queue.run(new QueuePartitionAdminOperation.Explain(Optional.empty()))
+                .status()
+                .getHoldupsList()
                 .getFirst();
-        assertThat(holdup.key()).contains(key("stuck"));
-        assertThat(holdup.cause()).isEqualTo(QueueRecordDiagnosis.Cause.WAITING);
-        assertThat(holdup.behind()).isEqualTo(count - 1);
+        assertThat(holdup.getKey().asReadOnlyByteBuffer()).isEqualTo(key("stuck"));
+        assertThat(holdup.getCause()).isEqualTo("WAITING");
+        assertThat(holdup.getBehind()).isEqualTo(count - 1);
 
         assertThat(queue.run(new QueuePartitionAdminOperation.Retry(Optional.of(key("other"))))
-                        .changedCount())
+                        .status()
+                        .getChangedCount())
                 .isZero();
         assertThat(queue.run(new QueuePartitionAdminOperation.Retry(Optional.of(key("stuck"))))
-                        .changedCount())
+                        .status()
+                        .getChangedCount())
                 .isEqualTo(1);
         assertThat(queue.drain(sdk).stream().mapToLong(offset -> offset).toArray())
                 .isEqualTo(LongStream.range(0, count).map(index -> 2 * index).toArray());
@@ -178,12 +182,12 @@ final class KeyOrderTest {
         queue.log.append("a", "a");
         queue.log.appendAborted("a");
         queue.log.append("a");
-        assertThat(queue.status().behind()).isEqualTo(3);
+        assertThat(queue.status().getBehind()).isEqualTo(3);
         queue.log.compactAway(1);
         queue.pass(1_000);
 
         assertThat(queue.drain(one)).containsExactly(0L, 2L, 4L);
-        assertThat(queue.status().lag()).isZero();
+        assertThat(QueueReports.lag(queue.status())).isZero();
     }
 
     @Test
@@ -195,7 +199,7 @@ final class KeyOrderTest {
         queue.log.startOffset = 3;
 
         assertThat(queue.drain(one)).containsExactly(3L);
-        assertThat(queue.status().expired()).isEqualTo(3);
+        assertThat(queue.status().getExpired()).isEqualTo(3);
     }
 
     @Test
@@ -296,6 +300,6 @@ final class KeyOrderTest {
                 }
             }
         }
-        assertThat(queue.status().lag()).isZero();
+        assertThat(QueueReports.lag(queue.status())).isZero();
     }
 }

@@ -55,7 +55,7 @@ final class LoneAttemptsOfQueueTest {
         }
 
         assertThat(accepted).containsExactly(0L, 1L, 2L, 4L, 5L, 6L, 7L);
-        assertThat(queue.status().dying()).isOne();
+        assertThat(queue.status().getDying()).isOne();
     }
 
     @Test
@@ -84,10 +84,10 @@ final class LoneAttemptsOfQueueTest {
 
         crash();
 
-        assertThat(queue.status().dying()).isZero();
+        assertThat(queue.status().getDying()).isZero();
         assertThat(queue.ask(worker, 1, WorkerIsolation.ALONE).ranges()).containsExactly(new QueueLeasedRange(0, 0, 2));
         crash();
-        assertThat(queue.status().dying()).isOne();
+        assertThat(queue.status().getDying()).isOne();
     }
 
     @Test

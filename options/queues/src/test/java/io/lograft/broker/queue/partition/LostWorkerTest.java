@@ -37,7 +37,7 @@ final class LostWorkerTest {
         }
 
         assertThat(queue.drain(worker)).containsExactly(0L);
-        assertThat(queue.status().dead()).isZero();
+        assertThat(queue.status().getDead()).isZero();
         assertThat(queue.core.sparedReason()).isEmpty();
     }
 
@@ -47,7 +47,7 @@ final class LostWorkerTest {
         queue.failOver();
 
         assertThat(queue.take(worker, 1)).isEmpty();
-        assertThat(queue.status().waiting()).isOne();
+        assertThat(queue.status().getWaiting()).isOne();
         assertThat(queue.core.sparedReason()).startsWith("offset 0 has failed 2 attempts");
     }
 
@@ -59,7 +59,7 @@ final class LostWorkerTest {
 
         queue.settle(worker, verdict, queue.take(worker, 1));
 
-        assertThat(queue.status().dead()).isOne();
+        assertThat(queue.status().getDead()).isOne();
         assertThat(queue.core.sparedReason()).isEmpty();
     }
 
@@ -71,7 +71,7 @@ final class LostWorkerTest {
 
         loseWorkerWithARecord();
 
-        assertThat(queue.status().dying()).isOne();
+        assertThat(queue.status().getDying()).isOne();
         assertThat(queue.core.sparedReason()).isEmpty();
     }
 

@@ -40,7 +40,7 @@ final class PendingDeadLetterTrackerTest {
         assertThat(queue.drain(worker)).containsExactly(2L);
         queue.core.deadLettersWritten(1);
         assertThat(queue.drain(worker)).containsExactly(1L);
-        assertThat(queue.status().dead()).isEqualTo(1);
+        assertThat(queue.status().getDead()).isEqualTo(1);
     }
 
     @Test
@@ -50,7 +50,8 @@ final class PendingDeadLetterTrackerTest {
         queue.core.deadLettersWritten(1);
 
         assertThat(queue.run(new QueuePartitionAdminOperation.Redrive(List.of(0L, 0L, 1L, 7L)))
-                        .changedCount())
+                        .status()
+                        .getChangedCount())
                 .isEqualTo(1);
         queue.failOver();
 
@@ -68,7 +69,7 @@ final class PendingDeadLetterTrackerTest {
         assertThat(queue.run(redrive).error()).isEqualTo(ErrorCode.BUSY);
         queue.log.isAtHand = offset -> offset == 0;
 
-        assertThat(queue.run(redrive).changedCount()).isEqualTo(2);
+        assertThat(queue.run(redrive).status().getChangedCount()).isEqualTo(2);
     }
 
     private OptionalInt route(int partitionCount) {

@@ -3,6 +3,7 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.model.OffsetGaps;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ final class QueueAcrossGapTest {
 
     @Test
     void theGapIsNeitherLagNorLeased() {
-        assertThat(queue.core.status("", queue.time()).lag()).isEqualTo(5);
+        assertThat(QueueReports.lag(queue.core.status("", queue.time()))).isEqualTo(5);
         assertThat(queue.lease(DrivenQueue.kafka("worker"), 10))
                 .containsExactly(new QueueLeasedRange(0, 1, 1), new QueueLeasedRange(FLOOR, FLOOR + 2, 1));
     }
@@ -32,6 +33,6 @@ final class QueueAcrossGapTest {
     void theGapDoesNotExpire() {
         queue.log.startOffset = FLOOR + 1;
 
-        assertThat(queue.core.status("", queue.time()).expired()).isEqualTo(3);
+        assertThat(queue.core.status("", queue.time()).getExpired()).isEqualTo(3);
     }
 }

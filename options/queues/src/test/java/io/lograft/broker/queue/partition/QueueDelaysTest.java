@@ -35,8 +35,8 @@ final class QueueDelaysTest {
                             .toArray(String[]::new));
         }
         assertThat(queue.drain(worker)).isEmpty();
-        assertThat(queue.status().delayed()).isEqualTo(delays.length);
-        assertThat(queue.status().oldestAgeMs()).isZero();
+        assertThat(queue.status().getDelayed()).isEqualTo(delays.length);
+        assertThat(queue.status().getOldestAgeMs()).isZero();
 
         for (long ms = 2_500; ms <= 10_000; ms += 2_500) {
             long untilMs = ms;
@@ -80,7 +80,7 @@ final class QueueDelaysTest {
                 null, "soon", "", "-5", "99999999999999999999999", "600000", "2030-01-01T00:00:00", in(1));
 
         assertThat(queue.drain(worker)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
-        assertThat(queue.status().unreadableDelays())
+        assertThat(queue.status().getUnreadableDelays())
                 .as("an empty value means no delay")
                 .isEqualTo(5);
     }
@@ -106,7 +106,7 @@ final class QueueDelaysTest {
         assertThat(queue.drain(worker)).isEmpty();
         queue.pass(1);
         assertThat(queue.drain(worker)).hasSize(forms.length);
-        assertThat(queue.status().unreadableDelays()).isZero();
+        assertThat(queue.status().getUnreadableDelays()).isZero();
         assertThat(QueueDeliveryTime.ofAnyForm(ByteBuffer.allocate(8)
                                 .putLong(1_700_000_600_000L)
                                 .array())
@@ -131,7 +131,7 @@ final class QueueDelaysTest {
         assertThat(ordered.drain(worker)).hasSize(199);
         ordered.log.appendDelayed("a", "2023-11-14T22:23:20Z");
         assertThat(ordered.drain(worker)).isEmpty();
-        assertThat(ordered.status().delayed()).isOne();
+        assertThat(ordered.status().getDelayed()).isOne();
     }
 
     @Test
@@ -174,7 +174,7 @@ final class QueueDelaysTest {
         queue.core.configure(DrivenQueue.policy(false, 5, 0, ""), 100);
         queue.log.appendDelayed(null, Collections.nCopies(150, in(10)).toArray(String[]::new));
 
-        assertThat(queue.status().blockedReason()).contains("100 records", "heap");
+        assertThat(queue.status().getObstacle()).contains("100 records", "heap");
         queue.pass(10);
         assertThat(queue.drain(worker)).hasSize(150);
     }

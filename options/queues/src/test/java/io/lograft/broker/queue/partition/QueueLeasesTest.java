@@ -6,10 +6,11 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueueRecordDiagnosis;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.testing.TestSize;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,8 +34,8 @@ final class QueueLeasesTest {
         assertThat(queue.drain(two).size()).isEqualTo(count - 1);
 
         assertThat(queue.storedBytes()).isLessThan(100);
-        assertThat(queue.status().lag()).isEqualTo(1);
-        assertThat(queue.status().startOffset()).isZero();
+        assertThat(QueueReports.lag(queue.status())).isEqualTo(1);
+        assertThat(queue.status().getStartOffset()).isZero();
     }
 
     @Test
@@ -44,14 +45,14 @@ final class QueueLeasesTest {
         queue.log.append("b");
 
         assertThat(queue.take(one, 10)).containsExactly(0L, 2_000_000_001L);
-        assertThat(queue.status().lag()).isEqualTo(2);
+        assertThat(QueueReports.lag(queue.status())).isEqualTo(2);
     }
 
     @Test
     void markersAndAbortedBatchesAreSkipped() {
         queue.log.appendAborted("a", "b");
         queue.log.appendMarker();
-        assertThat(queue.status().lag()).isZero();
+        assertThat(QueueReports.lag(queue.status())).isZero();
         queue.log.append("c");
 
         assertThat(queue.drain(one)).containsExactly(3L);
@@ -66,8 +67,8 @@ final class QueueLeasesTest {
         queue.log.compactAway(2);
 
         assertThat(queue.drain(two)).containsExactly(1L, 3L);
-        assertThat(queue.status().lag()).isZero();
-        assertThat(queue.status().expired()).isZero();
+        assertThat(QueueReports.lag(queue.status())).isZero();
+        assertThat(queue.status().getExpired()).isZero();
     }
 
     @Test
@@ -85,7 +86,7 @@ final class QueueLeasesTest {
         queue.failOver();
 
         assertThat(queue.drain(two)).containsExactly(5L);
-        assertThat(queue.status().expired()).isEqualTo(4);
+        assertThat(queue.status().getExpired()).isEqualTo(4);
     }
 
     @Test
@@ -98,12 +99,12 @@ final class QueueLeasesTest {
         assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, List.of(0L, 2L))
                         .error())
                 .isEqualTo(ErrorCode.LEASE_LOST);
-        assertThat(queue.status().leased()).isEqualTo(4);
+        assertThat(queue.status().getLeased()).isEqualTo(4);
         QueueSettlement all =
                 new QueueSettlement(0, Long.MAX_VALUE - 1, QueueSettlement.Kind.ACCEPT, QueueSettlement.BY_POLICY, "");
         assertThat(queue.core.settle(sdk, List.of(all), queue.time()).lost())
                 .containsExactly(new QueueOffsetRange(0, 1), new QueueOffsetRange(4, Long.MAX_VALUE - 1));
-        assertThat(queue.status().leased()).isEqualTo(2);
+        assertThat(queue.status().getLeased()).isEqualTo(2);
     }
 
     @Test
@@ -116,7 +117,7 @@ final class QueueLeasesTest {
             assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, offsets).error())
                     .isEqualTo(ErrorCode.INVALID_REQUEST);
         }
-        assertThat(queue.status().leased()).isEqualTo(2);
+        assertThat(queue.status().getLeased()).isEqualTo(2);
     }
 
     @Test
@@ -140,8 +141,9 @@ final class QueueLeasesTest {
         queue.settle(one, QueueSettlement.Kind.RENEW, List.of(0L, 1L));
 
         assertThat(queue.run(new QueuePartitionAdminOperation.Explain(Optional.empty()))
-                        .blockingRecords())
-                .extracting(QueueRecordDiagnosis::sinceMs)
+                        .status()
+                        .getHoldupsList())
+                .extracting(QueuePartitionReport.Unfinished::getSinceMs)
                 .containsExactly(DrivenQueue.START_MS, DrivenQueue.START_MS + 1_000);
     }
 
@@ -184,7 +186,7 @@ final class QueueLeasesTest {
         }
 
         assertThat(accepted).hasSize(99);
-        assertThat(queue.status().dying()).isEqualTo(1);
+        assertThat(queue.status().getDying()).isEqualTo(1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.transport.PeerCalls;
@@ -86,9 +87,8 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
             DeadLetterPosition next =
                     new DeadLetterPosition(saved.deadLetterEpoch().getAsInt(), saved.offset());
             awaitAccepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
-        } else if (!command(saved, new QueuePartitionAdminOperation.Describe())
-                .status()
-                .isStarted()) {
+        } else if (!QueueReports.isStarted(
+                command(saved, new QueuePartitionAdminOperation.Describe()).status())) {
             command(
                     saved,
                     new QueuePartitionAdminOperation.Reset(

@@ -21,6 +21,7 @@ import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.monitoring.BacklogSource;
 import io.lograft.broker.monitoring.BlockedLoopObserver;
 import io.lograft.broker.monitoring.MetricsHistoryRecorder;
+import io.lograft.broker.queue.QueueReports;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
 import io.lograft.broker.queue.runtime.RedriveRunner;
@@ -142,9 +143,9 @@ public final class QueueWiring {
                     .map(one -> new MetricsHistoryRecorder.QueueBacklog(
                             one.queue(),
                             one.partition().topic(),
-                            one.status().lag(),
-                            one.status().oldestAgeMs(),
-                            one.status().dead()))
+                            QueueReports.lag(one.status()),
+                            one.status().getOldestAgeMs(),
+                            one.status().getDead()))
                     .toList();
         }
     }
