@@ -16,17 +16,14 @@ interface Answers {
   "clients": ClientList;
   "cluster": ClusterPage;
   "configure-broker": Done;
-  "configure-queue": Done;
   "configure-topic": Done;
   "consumers": ReaderList;
   "create-acl": Warned;
-  "create-queue": Done;
   "create-topic": Done;
   "create-user": Done;
   "delete-acl": Done;
   "delete-group": Done;
   "delete-offsets": Done;
-  "delete-queue": Done;
   "delete-quota": Done;
   "delete-topic": Done;
   "delete-user": Done;
@@ -42,19 +39,12 @@ interface Answers {
   "make-controller": Done;
   "moves": MoveList;
   "produce": Produced;
-  "queue": QueuePage;
-  "queue-reset-plan": QueueResetPlan;
-  "queues": QueueList;
   "quotas": QuotaList;
   "records": ScanStep;
-  "redrive-letters": Redriven;
-  "redrive-queue": Redriven;
   "remove-voter": Done;
   "replace-broker": Done;
   "reset": FormerOffsets;
   "reset-plan": ResetPlan;
-  "reset-queue": Done;
-  "retry-queue": Retried;
   "rights": OwnRights;
   "role": RolePage;
   "roles": RoleList;
@@ -65,7 +55,6 @@ interface Answers {
   "sign-in-options": SignInOptions;
   "sign-out": Done;
   "topic": TopicPage;
-  "topic-queues": QueuesOfTopic;
   "topics": TopicList;
   "transactions": TransactionList;
   "unblock-user": Done;
@@ -111,10 +100,6 @@ type BlockedPartitions = {
   blocking: boolean;
   partitionCount: number;
   partitions: string[];
-};
-type BlockedRecordRow = HeldRecord & {
-  shownKey: string | null;
-  waitsFor: string;
 };
 type Broker = {
   brokerId: number;
@@ -295,18 +280,6 @@ type GroupProgress = TopicPartition & {
 type Health = {
   troubles: string[];
 };
-type HeldRecord = TopicPartition & {
-  offset: number;
-  key: string | null;
-  keyBase64: string | null;
-  state: string;
-  failedAttempts: number;
-  behind: number;
-  memberId: string | null;
-  sinceMs: number | null;
-  untilMs: number | null;
-  reason: string | null;
-};
 type JoiningState = {
   brokerId: number;
   inSync: boolean;
@@ -323,13 +296,6 @@ type ListedGroup = {
   coordinator: number;
   lag: number | null;
   lagSeconds: number | null;
-};
-type ListedQueue = QueueCounts & {
-  queue: string;
-  workerCount: number;
-  topics: string[];
-  ordered: boolean | null;
-  failure: string | null;
 };
 type ListedTopic = {
   name: string;
@@ -404,75 +370,9 @@ type PlannedOffset = {
   before: number | null;
   after: number;
 };
-type PlannedStart = {
-  partition: string;
-  after: number;
-};
 type Produced = {
   partition: number;
   offset: number;
-};
-type QueueCounts = {
-  lag: number | null;
-  ready: number | null;
-  leased: number | null;
-  waiting: number | null;
-  delayed: number | null;
-  behind: number | null;
-  dying: number | null;
-  dead: number | null;
-  expired: number | null;
-  unreadableDelays: number | null;
-  oldestAgeMs: number | null;
-};
-type QueueDenials = {
-  read: string | null;
-  configure: string | null;
-  delete: string | null;
-};
-type QueueInTopic = QueueCounts & {
-  queue: string;
-  workerCount: number;
-};
-type QueueList = Paged<ListedQueue> & {
-  denial: string | null;
-};
-type QueuePage = QueueSummary & Paged<QueuePartition> & {
-  rules: string;
-  findings: Advice[];
-  holdups: BlockedRecordRow[];
-  mayReadLetters: boolean;
-  denials: QueueDenials;
-};
-type QueuePartition = TopicPartition & QueueCounts & {
-  startOffset: number | null;
-  endOffset: number | null;
-  obstacle: string | null;
-};
-type QueueResetPlan = {
-  moves: PlannedStart[];
-  offsets: string;
-};
-type QueueSummary = QueueCounts & {
-  queue: string;
-  state: string;
-  coordinator: number;
-  topics: string[];
-  ordered: boolean;
-  deadLetterTopic: string | null;
-  settings: Record<string, string>;
-  workers: QueueWorker[];
-};
-type QueueWorker = {
-  memberId: string;
-  clientId: string;
-  host: string;
-  topics: string[];
-  joinedMs: number;
-};
-type QueuesOfTopic = {
-  rows: QueueInTopic[];
-  unknownCount: number;
 };
 type QuotaLimit = {
   user: string;
@@ -493,9 +393,6 @@ type Reassignment = {
   targetReplicas: number[];
   throttleBytesPerSecond: number;
 };
-type Redriven = {
-  outcome: string;
-};
 type ResetPlan = {
   moves: PlannedOffset[];
   offsets: string;
@@ -506,9 +403,6 @@ type Restorable = {
   partitionCount: number;
   deletedMs: number | null;
   purgeDenial: string | null;
-};
-type Retried = {
-  retried: number;
 };
 type Right = {
   permission: string;
