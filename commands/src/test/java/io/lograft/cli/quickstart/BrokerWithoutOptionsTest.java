@@ -93,6 +93,11 @@ final class BrokerWithoutOptionsTest {
         assertThat(loader.getResource("io/lograft/options")).isNull();
     }
 
+    @Test
+    void aCallForQueuesIsRefused() {
+        assertThatThrownBy(() -> cluster.queues().describe("billing")).hasMessageContaining("DescribeQueue");
+    }
+
     /** The quickstart's producer keeps a steady rate, so this takes one second, and the whole file takes ten. */
     @Test
     void theSdkStreamsTheStartOfTheFile() {
