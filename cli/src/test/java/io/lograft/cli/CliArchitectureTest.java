@@ -204,12 +204,12 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule TOOLS_OF_KAFKA_STAND_ON_THE_COMMANDS = classes()
             .that()
-            .resideInAPackage("io.lograft.cli.kafka")
+            .resideInAPackage("io.lograft.cli.kafka..")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "io.lograft.cli",
-                    "io.lograft.cli.kafka",
+                    "io.lograft.cli.kafka..",
                     "io.lograft.cli.group",
                     "io.lograft.cli.perf",
                     "io.lograft.cli.reassign",
@@ -233,7 +233,7 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_KAFKAS_TOOLS_USE_ITS_LIBRARY = noClasses()
             .that()
-            .resideOutsideOfPackage("io.lograft.cli.kafka")
+            .resideOutsideOfPackage("io.lograft.cli.kafka..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.kafka..");

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import java.util.ArrayList;
 import io.lograft.cli.broker.LaterUploadFinder;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
@@ -24,6 +23,7 @@ import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

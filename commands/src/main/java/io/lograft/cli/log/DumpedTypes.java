@@ -1,7 +1,7 @@
 package io.lograft.cli.log;
 
-import io.lograft.broker.dump.DumpedTopic;
 import io.lograft.broker.dump.DumpedFileType;
+import io.lograft.broker.dump.DumpedTopic;
 import java.util.ArrayList;
 import java.util.List;
 

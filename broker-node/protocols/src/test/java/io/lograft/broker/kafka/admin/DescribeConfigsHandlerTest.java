@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DescribeConfigsHandlerTest {
     private static final String NAME = "aged";
 
-    private final ServedBroker broker = new ServedBroker();
+    private final ServedBroker broker = new ServedBroker(
+            (table, parts) -> table.guardGroupConfigsWith((caller, change, submission) -> submission.apply(change)));
 
     @AfterEach
     void stop() {

@@ -25,7 +25,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +40,7 @@ final class QueueCluster extends TransactionalCluster {
 
     Optional<Failure> queueAbsence = Optional.empty();
 
-    private final Map<LocalReplicaRegistry, BrokerQueueService> services = new IdentityHashMap<>();
+    private final Map<LocalReplicaRegistry, BrokerQueueService> services = new HashMap<>();
 
     QueueCluster() {
         startAll();
