@@ -2,7 +2,7 @@
 import type { Action } from "./actions.js";
 import type { Page } from "./requests.js";
 
-/** An option's entry of the menu. It stands before the core's entry `before`, and opens its first page. */
+/** An option's entry of the menu. It stands before the entry `before`, and opens its first page. */
 export interface MenuEntry {
   text: string;
   before: string;

@@ -34,8 +34,11 @@ const CORE_MENU = {
  * @type {Record<string, Record<string, Page>>}
  */
 export const MENU = {};
-for (const [text, pages] of Object.entries(CORE_MENU)) {
-  for (const entry of OPTION_ENTRIES.filter(({ before }) => before === text)) MENU[entry.text] = entry.pages;
+for (const [text, pages] of Object.entries(CORE_MENU)) addEntry(text, pages);
+
+/** Adds an entry after those of the options that stand before it. @param {string} text @param {Record<string, Page>} pages */
+function addEntry(text, pages) {
+  for (const entry of OPTION_ENTRIES.filter(({ before }) => before === text)) addEntry(entry.text, entry.pages);
   MENU[text] = pages;
 }
 

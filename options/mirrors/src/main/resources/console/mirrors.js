@@ -85,4 +85,4 @@ function partitions(rows) {
 }
 
 /** @type {import("./option-pages.js").MenuEntry} */
-export default { text: "Mirrors", before: "Your rights", pages: { mirrors, mirror }, ofCluster: true };
+export default { text: "Mirrors", before: "Schemas", pages: { mirrors, mirror }, ofCluster: true };

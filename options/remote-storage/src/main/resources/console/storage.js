@@ -159,4 +159,4 @@ function checkResult({ brokers: all, downBrokers }) {
 }
 
 /** @type {import("./option-pages.js").MenuEntry} */
-export default { text: "Storage", before: "Your rights", pages: { storage }, ofCluster: true };
+export default { text: "Storage", before: "Schemas", pages: { storage }, ofCluster: true };
