@@ -51,6 +51,7 @@ final class BrokerWithoutOptionsTest {
     private static final List<String> FILE = QuickstartCommand.lines(Path.of("../docs/samples/dpkg.log"));
     private static final QuickstartKeyExtractor KEYS = QuickstartKeyExtractor.of(FILE);
     private static final int PARTITIONS = 6;
+    private static final Duration START_MAX = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final List<Throwable> FATAL = new CopyOnWriteArrayList<>();
 
@@ -64,7 +65,7 @@ final class BrokerWithoutOptionsTest {
         kafka = "127.0.0.1:" + FreePorts.one();
         LoadedBrokerConfig config = configure(directory, "grpc://" + grpc + ",kafka://" + kafka);
         broker = BrokerNode.start(config, List.of(), FATAL::add);
-        cluster = Lograft.connect(LograftOptions.of(grpc).withRequestTimeout(Duration.ofSeconds(60)));
+        cluster = Lograft.connect(new LograftOptions(grpc, START_MAX, START_MAX));
     }
 
     private static LoadedBrokerConfig configure(Path directory, String forClients, String... more)
