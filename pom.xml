@@ -391,6 +391,26 @@
       <id>one-option</id>
       <activation><property><name>option</name></property></activation>
       <properties><skipUnitTests>true</skipUnitTests></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>known-option</id><goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireFilesExist>
+                      <files><file>${maven.multiModuleProjectDirectory}/options/${option}/src</file></files>
+                      <message>-Doption must name a folder in options. Otherwise no test would run.</message>
+                    </requireFilesExist>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- -Dtests.all=true adds the long tests, and gives all tests their full size. -->
     <profile>
