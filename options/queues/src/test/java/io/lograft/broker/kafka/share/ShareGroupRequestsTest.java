@@ -49,8 +49,12 @@ final class ShareGroupRequestsTest {
 
         ListGroupsResponseData listed =
                 broker.exchange(client, 5, new ListGroupsRequestData().setTypesFilter(List.of("Share")));
-        ShareGroupDescribeResponseData described =
-                broker.exchange(client, 1, new ShareGroupDescribeRequestData().setGroupIds(List.of(QUEUE, "none")));
+        ShareGroupDescribeResponseData described = broker.exchange(
+                client,
+                1,
+                new ShareGroupDescribeRequestData()
+                        .setGroupIds(List.of(QUEUE, "none"))
+                        .setIncludeAuthorizedOperations(true));
         DescribeGroupsResponseData asClassic =
                 broker.exchange(client, 6, new DescribeGroupsRequestData().setGroups(List.of(QUEUE)));
 
@@ -59,6 +63,7 @@ final class ShareGroupRequestsTest {
                 .containsExactly("billing share");
         assertThat(described.groups().getFirst().members().getFirst().subscribedTopicNames())
                 .containsExactly(ServedBroker.TOPIC);
+        assertThat(described.groups().getFirst().authorizedOperations()).isPositive();
         assertThat(described.groups().getLast().errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
         assertThat(asClassic.groups().getFirst().errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     }

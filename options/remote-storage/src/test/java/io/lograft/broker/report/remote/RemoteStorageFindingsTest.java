@@ -3,15 +3,33 @@ package io.lograft.broker.report.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.report.Finding;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.ClusterHealth;
 import io.lograft.client.StorageStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class RemoteStorageFindingsTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000);
+    private static final ClusterDescription CLUSTER = new ClusterDescription(
+            "c",
+            1,
+            1,
+            List.of(),
+            11,
+            9,
+            List.of(1),
+            0,
+            0,
+            0,
+            0,
+            0,
+            new ClusterDescription.Examples(List.of(), List.of(), List.of()),
+            new ClusterDescription.Gaps(1, List.of(), List.of(), false, false));
     private static final Optional<StorageStatus.Incident> FAILURE =
             Optional.of(new StorageStatus.Incident(NOW, "wrong key"));
 
@@ -30,9 +48,11 @@ final class RemoteStorageFindingsTest {
     }
 
     private static List<String> sentences(StorageStatus status, Instant now) {
-        return RemoteStorageFindings.ofCluster(status, now).stream()
-                .map(finding -> finding.sentence(now))
-                .toList();
+        ClusterHealth health = new ClusterHealth(CLUSTER, Optional.empty(), status, List.of(), List.of(), Map.of());
+        return new RemoteStorageFindingRules()
+                .ofCluster(health, now).stream()
+                        .map(finding -> finding.sentence(now))
+                        .toList();
     }
 
     @Test

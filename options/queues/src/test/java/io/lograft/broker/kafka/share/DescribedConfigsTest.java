@@ -1,7 +1,8 @@
-package io.lograft.broker.kafka.admin;
+package io.lograft.broker.kafka.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.command.MetadataCommand;
@@ -20,12 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tools send all the settings that they were shown to change one, also before the metadata version is raised. */
-final class DescribeConfigsHandlerTest {
+/** Tools send all the settings that they were shown to change one, also before the metadata version is raised. Those of a group pass the guard of dead-letter topics. */
+final class DescribedConfigsTest {
     private static final String NAME = "aged";
 
-    private final ServedBroker broker = new ServedBroker(
-            (table, parts) -> table.guardGroupConfigsWith((caller, change, submission) -> submission.apply(change)));
+    private final ServedBroker broker = new ServedBroker(new ScriptedQueues());
 
     @AfterEach
     void stop() {
