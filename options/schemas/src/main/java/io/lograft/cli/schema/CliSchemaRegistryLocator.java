@@ -7,6 +7,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,6 @@ import java.util.Optional;
  * brokers' settings.
  */
 public record CliSchemaRegistryLocator(Optional<String> urls, Optional<Path> securityDirectory) {
-    private static final String SETTING = "schema.registry.url";
-
     /** Returns the external registry, or empty if the cluster's built-in registry applies. */
     public Optional<ExternalRegistryAddress> externalRegistry(CliContext context, Lograft cluster) {
         Optional<String> chosen = urls.or(
@@ -54,7 +53,7 @@ public record CliSchemaRegistryLocator(Optional<String> urls, Optional<Path> sec
             return Optional.empty();
         }
         return settings.stream()
-                .filter(setting -> setting.name().equals(SETTING))
+                .filter(setting -> setting.name().equals(OperationsSettingTable.SCHEMA_REGISTRY_URL.key()))
                 .map(Operations.Setting::value)
                 .filter(value -> !value.isEmpty())
                 .findFirst();
