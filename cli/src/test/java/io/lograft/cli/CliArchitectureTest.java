@@ -5,11 +5,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.lograft.broker.WithoutTests;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.client.NewTopic;
@@ -22,7 +22,7 @@ import java.util.ServiceLoader;
 
 /** What the packages of the command line may use: {@code cli → options → commands → broker-node → client → proto}. */
 @ArchTag("lint")
-@AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.lograft.cli", importOptions = WithoutTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report..";
     private static final String SCHEMA = "io.lograft.broker.schema..";
