@@ -10,6 +10,7 @@ import io.lograft.broker.http.WebRequestDecoder.Unreadable;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -186,7 +187,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
                 .setInt("Content-Length", body.length)
                 .set("Connection", isLast ? "close" : "keep-alive");
         Runnable onEnd = response.onEnd();
-        channel.writeAndFlush(message).addListener(written -> {
+        // The listener comes before the write. Otherwise the loop could send the response, and read the client's next
+        // request, while this connection still counts as answering.
+        ChannelPromise sent = channel.newPromise().addListener(written -> {
             onEnd.run();
             if (written.isSuccess() && channel.isActive()) {
                 serveNext();
@@ -194,6 +197,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
                 channel.close();
             }
         });
+        channel.writeAndFlush(message, sent);
     }
 
     private void enter(Phase next) {

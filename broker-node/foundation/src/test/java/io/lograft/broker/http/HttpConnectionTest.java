@@ -367,6 +367,21 @@ final class HttpConnectionTest {
         assertClosedAfter(1);
     }
 
+    /** The network loop sends a response and reads the next request before the handler's thread runs again. */
+    @Test
+    void aLargeRequestThatFollowsAResponseAtOnceIsAnswered() {
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext socket) {
+                socket.flush();
+                socket.pipeline().remove(this);
+                send(post(HttpBodyMemoryBudget.SMALL_BYTES_MAX));
+            }
+        });
+        assertThat(ask("GET /echo HTTP/1.1\r\n\r\n")).contains("query ", "body xxx");
+        assertThat(channel.isOpen()).isTrue();
+    }
+
     @Test
     void anIdleConnectionIsClosed() {
         pass(89);
