@@ -93,20 +93,25 @@ final class QuorumFormationPoller {
         // The voter may have come up since it refused the last connection.
         channel.resetConnectBackoff();
         try {
-            DescribeVoterResponse response = ControllerServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .describeVoter(DescribeVoterRequest.getDefaultInstance());
-            if (response.getSelf().isEmpty()) {
-                return Optional.empty();
-            }
-            return Optional.of(new QuorumFormation.Report(
-                    Voter.parse(response.getSelf()),
-                    VoterSetCodec.voters(response.getFormationList()),
-                    VoterSetCodec.voters(response.getVotersList())));
-        } catch (StatusRuntimeException notUp) {
-            return Optional.empty();
+            return describeVoter(channel)
+                    .filter(response -> !response.getSelf().isEmpty())
+                    .map(response -> new QuorumFormation.Report(
+                            Voter.parse(response.getSelf()),
+                            VoterSetCodec.voters(response.getFormationList()),
+                            VoterSetCodec.voters(response.getVotersList())));
         } catch (IllegalArgumentException malformed) {
             LOG.warn("voter {} is asked again, because its response is invalid: {}", other, malformed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns empty if the voter does not answer in time. */
+    static Optional<DescribeVoterResponse> describeVoter(ManagedChannel channel) {
+        try {
+            return Optional.of(ControllerServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .describeVoter(DescribeVoterRequest.getDefaultInstance()));
+        } catch (StatusRuntimeException notUp) {
             return Optional.empty();
         }
     }

@@ -1,22 +1,17 @@
 package io.lograft.broker.controller;
 
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
-import io.lograft.proto.v1.ControllerServiceGrpc;
-import io.lograft.proto.v1.DescribeVoterRequest;
 import io.lograft.proto.v1.DescribeVoterResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Asks the other voters for their builds, before a leader that cannot have sessions yet raises old metadata. Thread-safe. */
 record VoterVersionSurvey(BrokerId self, GrpcTransport transport) {
-    private static final long TIMEOUT_MS = 3_000;
 
     CompletableFuture<Boolean> isMajorityUpgraded(VoterSet voters) {
         List<Voter> all = voters.voters();
@@ -32,12 +27,9 @@ record VoterVersionSurvey(BrokerId self, GrpcTransport transport) {
         ManagedChannel channel =
                 transport.channel(voter.address().host(), voter.address().grpcPort());
         try {
-            DescribeVoterResponse answer = ControllerServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .describeVoter(DescribeVoterRequest.getDefaultInstance());
-            return canVoteUpgraded(voter, answer);
-        } catch (StatusRuntimeException down) {
-            return false;
+            return QuorumFormationPoller.describeVoter(channel)
+                    .filter(answer -> canVoteUpgraded(voter, answer))
+                    .isPresent();
         } finally {
             channel.shutdownNow();
         }
