@@ -92,17 +92,17 @@ public final class CommandCatalog {
         });
     }
 
-    /** Adds a subcommand to the top-level command {@code noun}, whose help lists it just before {@code next}. */
-    public void addSubcommandBefore(String noun, String next, Supplier<Object> subcommand) {
+    /** Adds subcommands to the top-level command {@code noun}, whose help lists them just before {@code next}. */
+    public void addSubcommandsBefore(String noun, String next, Supplier<List<Object>> subcommands) {
         Supplier<Object> parent = nouns.get(noun);
         if (parent == null) {
             throw new IllegalArgumentException("there is no command " + noun + " in " + nouns.keySet());
         }
-        nouns.put(noun, () -> withSubcommand(new CommandLine(parent.get()), next, subcommand.get()));
+        nouns.put(noun, () -> withSubcommands(new CommandLine(parent.get()), next, subcommands.get()));
     }
 
     /** Picocli can only append, so the subcommands from {@code next} on are removed and appended again. */
-    private static CommandSpec withSubcommand(CommandLine parent, String next, Object subcommand) {
+    private static CommandSpec withSubcommands(CommandLine parent, String next, List<Object> subcommands) {
         CommandSpec spec = parent.getCommandSpec();
         List<CommandLine> later = spec.subcommands().values().stream()
                 .distinct()
@@ -112,7 +112,7 @@ public final class CommandCatalog {
             throw new IllegalArgumentException(spec.name() + " has no subcommand " + next);
         }
         later.forEach(command -> spec.removeSubcommand(command.getCommandName()));
-        parent.addSubcommand(subcommand);
+        subcommands.forEach(parent::addSubcommand);
         later.forEach(parent::addSubcommand);
         return spec;
     }

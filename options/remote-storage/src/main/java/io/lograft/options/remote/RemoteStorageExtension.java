@@ -52,10 +52,14 @@ public final class RemoteStorageExtension implements CliExtension {
     @Override
     public void addCommands(CommandCatalog commands) {
         commands.addBefore("partition", "storage", RemoteStorageCommand::new);
-        commands.addSubcommandBefore("topic", "delete-records", RestoreCommands.RestoreTopic::new);
-        commands.addSubcommandBefore("topic", "delete-records", RestoreCommands.PurgeTopic::new);
-        commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.BackUpCluster::new);
-        commands.addSubcommandBefore("cluster", "restore-files", RestoreCommands.RestoreCluster::new);
+        commands.addSubcommandsBefore(
+                "topic",
+                "delete-records",
+                () -> List.of(new RestoreCommands.RestoreTopic(), new RestoreCommands.PurgeTopic()));
+        commands.addSubcommandsBefore(
+                "cluster",
+                "restore-files",
+                () -> List.of(new RestoreCommands.BackUpCluster(), new RestoreCommands.RestoreCluster()));
         commands.findLaterUploadsWith(new BucketUploadFinder());
         commands.dumpedTypes().add(new RemoteStorageObjectDump.FileType());
     }
