@@ -36,7 +36,6 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.PlatformThreadSource;
-import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.controller.BrokerLivenessSettings;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
@@ -47,7 +46,6 @@ import io.lograft.broker.host.LogDirectoryAdminHandler;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.replica.compaction.Compactor;
-import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
@@ -60,7 +58,6 @@ import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
-import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.ProbeResponse;
 import io.lograft.wire.CallTargetCheck;
 import java.io.IOException;
@@ -97,8 +94,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private final BrokerLifecycle lifecycle = new BrokerLifecycle();
     private final MicrometerMetrics metrics = new MicrometerMetrics();
-    private final BrokerHooks hooks = new BrokerHooks();
-    private final List<FindingRules> findingRules;
+    private final OptionWiring options;
     private final BrokerConfig config;
     private final BrokerSettings settings;
     private final Consumer<Throwable> fatal;
@@ -138,11 +134,11 @@ public final class BrokerNode implements AutoCloseable {
             LoadedBrokerConfig reading, List<? extends BrokerExtension> extensions, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
         this.fatal = fatal;
-        findingRules = BrokerExtension.findingRulesOf(extensions);
+        options = new OptionWiring(extensions);
         config = reading.config();
         settings = reading.atStart();
         sizing = ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool());
-        lifecycle.onStart(this::refuseUnusableStore);
+        lifecycle.onStart(() -> options.refuseUnusableStore(config));
         lifecycle.onStart(this::openListeners);
         lifecycle.onStop(StopStage.RESOURCES, metrics::close);
         security = new SecurityWiring(config, settings, this::image, sizing.writeLoops(), fatal);
@@ -167,11 +163,12 @@ public final class BrokerNode implements AutoCloseable {
         kafka = new KafkaListenerLifecycle(config, member.session(), endpoints);
 
         GrpcServiceFactory.Parts parts = serviceParts(reading.resolver());
+        BrokerHooks hooks = options.hooks();
         partitions = new ProduceAndFetchServices(
-                parts, loops, hooks.tieredReads(), hooks.tieredReads(), hooks::produceValidation);
+                parts, loops, hooks::tieredBatches, hooks::tieredTimes, hooks::produceValidation);
         CoordinatorServices coordinators = new CoordinatorServices(parts, partitions);
         EmbeddedClientWiring ownClients = new EmbeddedClientWiring(parts, security, this::ownAddress);
-        BrokerCore core = new BrokerCore(
+        options.addTo(new BrokerCore(
                 parts,
                 partitions,
                 coordinators,
@@ -182,17 +179,11 @@ public final class BrokerNode implements AutoCloseable {
                 ownClients.readBudget(),
                 member,
                 threads,
-                member.loop(),
                 metrics,
                 lifecycle,
                 hooks,
-                fatal);
-        ConsoleApiRoutes consoleRoutes = new ConsoleApiRoutes();
-        for (BrokerExtension extension : extensions) {
-            extension.addTo(core);
-            extension.addConsoleRoutes(consoleRoutes);
-        }
-        ownClients.addTo(lifecycle, consoleRoutes, hooks, findingRules, fatal);
+                fatal));
+        ownClients.addTo(lifecycle, options, fatal);
         Compactor.Stats compactions = new Compactor.Stats(metrics);
         BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(config, member.session());
         addFeatures(parts, coordinators, loops, compactions, announcer);
@@ -216,6 +207,7 @@ public final class BrokerNode implements AutoCloseable {
             Compactor.Stats compactions,
             BrokerSettingsAnnouncer announcer) {
         lifecycle.addService(security.service(parts.clientCommands(), partitions.barrier()));
+        BrokerHooks hooks = options.hooks();
         RestEndpoint rest = new RestEndpoint(config, security, member.session(), fatal);
         rest.addTo(
                 lifecycle,
@@ -230,13 +222,10 @@ public final class BrokerNode implements AutoCloseable {
                         partitions,
                         coordinators,
                         security,
-                        hooks.lostSchemaIds(),
-                        hooks.backlogSources(),
+                        options,
                         member.repairs(),
                         new HealthObserverWiring(config, member, security, compactions)
                                 .observer(loops, hooks.healthSources()),
-                        hooks.ownStore().orElse(this::noStore),
-                        findingRules,
                         metrics,
                         fatal)
                 .addTo(lifecycle, member.loop(), announcer);
@@ -332,17 +321,6 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    /** Without an option for it, a configured store would get neither uploads nor backups. */
-    private void refuseUnusableStore() throws IOException {
-        if (config.remote().url().isPresent() && hooks.ownStore().isEmpty()) {
-            throw new IOException("remote.storage.url is set, but this broker has no option for remote storage");
-        }
-    }
-
-    private BrokerStore noStore() {
-        return BrokerStore.newBuilder().setBrokerId(config.brokerId().value()).build();
-    }
-
     /** This precedes the components' starts, because they need the gRPC port and its services. */
     private void openListeners() throws IOException {
         endpoints.start(
@@ -361,7 +339,14 @@ public final class BrokerNode implements AutoCloseable {
             BrokerSettingsAnnouncer announcer)
             throws IOException {
         VoterPortChecker.checkRaftListener(config);
-        kafka.reserve(parts, partitions, coordinators, security, fetchLoops, metrics, hooks.kafkaRequests());
+        kafka.reserve(
+                parts,
+                partitions,
+                coordinators,
+                security,
+                fetchLoops,
+                metrics,
+                options.hooks().kafkaRequests());
         VoterPortChecker.warnOfStaleVoters(config, grpcPort());
         controller.start(new ControllerNode.Bootstrap(
                 config.metadata().bootstrap(), config.metadata().foundsAlone()));
@@ -422,7 +407,7 @@ public final class BrokerNode implements AutoCloseable {
                 member.clocks()::isTrusted,
                 member.session()::image,
                 config.groups().settings(),
-                (groupId, kind) -> GroupFactory.create(groupId, kind, hooks),
+                (groupId, kind) -> GroupFactory.create(groupId, kind, options.hooks()),
                 security::maySee,
                 config.groups().budget());
         member.registry().watch(created);

@@ -9,15 +9,12 @@ import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.cluster.SettingChangeListener;
 import io.lograft.broker.console.ConsoleAccessPolicy;
-import io.lograft.broker.console.ConsoleApiRoutes;
 import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
-import io.lograft.broker.report.FindingRules;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.OperationsSettingTable;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -46,14 +43,9 @@ final class EmbeddedClientWiring {
         return readBudget;
     }
 
-    void addTo(
-            BrokerLifecycle lifecycle,
-            ConsoleApiRoutes consoleRoutes,
-            BrokerHooks hooks,
-            List<FindingRules> findingRules,
-            Consumer<Throwable> fatal) {
-        addSimpleApi(lifecycle, hooks, fatal);
-        addConsole(lifecycle, consoleRoutes, hooks, findingRules);
+    void addTo(BrokerLifecycle lifecycle, OptionWiring options, Consumer<Throwable> fatal) {
+        addSimpleApi(lifecycle, options.hooks(), fatal);
+        addConsole(lifecycle, options);
     }
 
     private void addSimpleApi(BrokerLifecycle lifecycle, BrokerHooks hooks, Consumer<Throwable> fatal) {
@@ -76,8 +68,7 @@ final class EmbeddedClientWiring {
         return SimpleApiLimits.of(settings, parts.config().heap().plan());
     }
 
-    private void addConsole(
-            BrokerLifecycle lifecycle, ConsoleApiRoutes routes, BrokerHooks hooks, List<FindingRules> findingRules) {
+    private void addConsole(BrokerLifecycle lifecycle, OptionWiring options) {
         BrokerConfig config = parts.config();
         ConsoleHandler console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
@@ -94,9 +85,9 @@ final class EmbeddedClientWiring {
                 security.httpAuthenticator(),
                 clients,
                 readBudget,
-                hooks::consoleDecoder,
-                findingRules);
-        lifecycle.addRoutes(router -> console.addTo(router, routes));
+                options.hooks()::consoleDecoder,
+                options.findingRules());
+        lifecycle.addRoutes(router -> console.addTo(router, options.consoleRoutes()));
         lifecycle.onStop(StopStage.FRONTS, console::close);
     }
 }

@@ -8,6 +8,7 @@ import io.lograft.broker.api.operations.HealthSnapshotGatherer;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
+import io.lograft.broker.app.extension.BrokerHooks;
 import io.lograft.broker.app.lifecycle.BrokerLifecycle;
 import io.lograft.broker.app.lifecycle.StopStage;
 import io.lograft.broker.app.logging.LoggingSettingsApplier;
@@ -37,7 +38,6 @@ import io.lograft.broker.monitoring.MetricsHistoryRecorder;
 import io.lograft.broker.monitoring.OpenTransactionMetrics;
 import io.lograft.broker.monitoring.TopicTrafficCounters;
 import io.lograft.broker.monitoring.VoterShortage;
-import io.lograft.broker.report.FindingRules;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
@@ -46,7 +46,6 @@ import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.SettingValue;
-import io.lograft.proto.v1.BrokerStore;
 import io.lograft.proto.v1.DescribeHealthRequest;
 import io.lograft.proto.v1.DescribeHealthResponse;
 import java.util.List;
@@ -55,7 +54,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,19 +90,17 @@ final class MonitoringWiring {
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
-            GiveUpRangeHandler.SchemaIds lostSchemaIds,
-            List<BacklogSource> backlogs,
+            OptionWiring options,
             RepairService repairs,
             BrokerHealthObserver observer,
-            Supplier<BrokerStore> ownStore,
-            List<FindingRules> findingRules,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
         this.state = parts.state();
         this.metrics = metrics;
         settings = parts.settings();
-        this.backlogs = backlogs;
+        BrokerHooks hooks = options.hooks();
+        backlogs = hooks.backlogSources();
         traffic = new TopicTrafficCounters(parts.registry(), clock.nowMs());
         worker = new BlockingTaskPool("operations", 1, fatal);
         PeerCalls peers = parts.peers();
@@ -114,12 +110,12 @@ final class MonitoringWiring {
                 peers);
         HealthSnapshotGatherer health = new HealthSnapshotGatherer(
                 state,
-                () -> withStore(observer.observe(), ownStore),
+                () -> withStore(observer.observe(), hooks),
                 parts.quorumAdmin()::describeIfKnown,
                 peers,
                 worker,
                 clock::nowMs);
-        findings = new FindingsMonitor(health, findingRules, eventLog, clock, worker);
+        findings = new FindingsMonitor(health, options.findingRules(), eventLog, clock, worker);
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(
@@ -132,7 +128,7 @@ final class MonitoringWiring {
                         observer::damagedReplicas),
                 parts.clientCommands(),
                 peers,
-                new GiveUpRangeHandler(state, repairs, lostSchemaIds, peers, eventLog),
+                new GiveUpRangeHandler(state, repairs, hooks.lostSchemaIds(), peers, eventLog),
                 worker);
         authorizer = security.authorizer();
         BrokerDiagnosticsCollector report = new BrokerDiagnosticsCollector(
@@ -166,10 +162,12 @@ final class MonitoringWiring {
     }
 
     /** A broker that holds no replicas needs no store. */
-    private DescribeHealthResponse withStore(DescribeHealthResponse observed, Supplier<BrokerStore> ownStore) {
+    private DescribeHealthResponse withStore(DescribeHealthResponse observed, BrokerHooks hooks) {
         DescribeHealthResponse.Builder own = observed.toBuilder();
         if (!state.image().isControllerOnly(state.self())) {
-            own.getStorageBuilder().addBrokers(ownStore.get());
+            own.getStorageBuilder()
+                    .addBrokers(hooks.ownStore().toBuilder()
+                            .setBrokerId(state.self().value()));
         }
         return own.build();
     }

@@ -272,7 +272,7 @@ public final class FuzzedBroker implements AutoCloseable {
                 leaderLookup,
                 new FetchOffsetValidator(leaderLookup, barrier),
                 new LeaderOffsetLookup(registry, leaderLookup, barrier, loop()),
-                source,
+                () -> source,
                 buffers);
     }
 

@@ -82,7 +82,7 @@ public final class SimFront {
                 .map(run -> run.start(process))
                 .orElseGet(() -> new MistakenSource(cluster.mutation()));
         offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, Runnable::run);
-        reader = new PartitionFetchCursorFactory(registry, leaderLookup, judge, offsets, source, buffers);
+        reader = new PartitionFetchCursorFactory(registry, leaderLookup, judge, offsets, () -> source, buffers);
     }
 
     public ProduceBatchDispatcher.Environment intakes() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.extension.BrokerHooks;
-import io.lograft.broker.app.extension.TieredReads;
 import org.junit.jupiter.api.Test;
 
 /** A broker without this option may still lead a partition that another broker has uploaded. */
@@ -12,17 +11,17 @@ final class ReadWithoutTierTest {
     @Test
     void onlyRecordsThatHaveLeftTheDiskAreRefused() {
         TieredBroker broker = new TieredBroker(UploadTest.TIERED);
-        TieredReads reads = new BrokerHooks().tieredReads();
-        assertThat(reads.firstFrom(broker.replica(), 0).join()).isEmpty();
+        BrokerHooks hooks = new BrokerHooks();
+        assertThat(hooks.tieredTimes().firstFrom(broker.replica(), 0).join()).isEmpty();
 
         broker.write(60);
         broker.pass(4_000);
 
-        assertThat(reads.prepare(broker.replica(), broker.log().logStartOffset(), 1))
+        assertThat(hooks.tieredBatches().prepare(broker.replica(), broker.log().logStartOffset(), 1))
                 .isEmpty();
-        assertThatThrownBy(reads.prepare(broker.replica(), 0, 1).orElseThrow()::join)
+        assertThatThrownBy(hooks.tieredBatches().prepare(broker.replica(), 0, 1).orElseThrow()::join)
                 .hasMessageContaining("no option for remote storage");
-        assertThatThrownBy(reads.firstFrom(broker.replica(), 0)::join)
+        assertThatThrownBy(hooks.tieredTimes().firstFrom(broker.replica(), 0)::join)
                 .hasMessageContaining("no option for remote storage");
     }
 }

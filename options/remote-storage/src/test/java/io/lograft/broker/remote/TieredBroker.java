@@ -233,13 +233,13 @@ public final class TieredBroker implements Clock {
         PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
                 ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, partition -> loop, reads.times());
+        offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, partition -> loop, reads::times);
         reader = new PartitionFetchCursorFactory(
                 registry,
                 leaderLookup,
                 new FetchOffsetValidator(leaderLookup, barrier),
                 offsets,
-                reads,
+                () -> reads,
                 FetchBufferPool.unpooled());
         openDisk();
         apply(List.of(

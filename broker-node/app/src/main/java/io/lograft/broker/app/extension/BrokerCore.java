@@ -7,7 +7,6 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
-import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
  * @param fetchLoops the loops that send records to clients, which must never block
  * @param member the replicas with their clocks and repairs
  * @param threads creates threads that end when the broker stops
- * @param timers the loop that owns the metadata, which must never block
  * @param ownClients creates SDK clients of this broker
  * @param readBudget limits the memory of those clients' consumers
  * @param fatal called when an invariant is broken
@@ -37,7 +35,6 @@ public record BrokerCore(
         EmbeddedConsumerMemoryBudget readBudget,
         BrokerReplicationStack member,
         ThreadSource threads,
-        EventLoop timers,
         BrokerMetrics metrics,
         BrokerLifecycle lifecycle,
         BrokerHooks hooks,

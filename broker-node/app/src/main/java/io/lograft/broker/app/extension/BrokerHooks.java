@@ -24,10 +24,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The places where one broker's core calls an option. A hook that no option fills refuses what it cannot do, and never
- * pretends to have done it.
+ * The places where one broker's core calls an option. A hook is either a list to which any option adds, or a default
+ * that one option replaces. A default refuses what it cannot do, and never pretends to have done it.
  *
- * <p>One thread fills the hooks before the broker starts. After that, any thread may read them.
+ * <p>One thread fills the hooks before the broker starts. After that, any thread may read them. What is built before
+ * all options are added must keep a method reference, and not the hook's present value.
  */
 public final class BrokerHooks {
     private final List<Supplier<DescribeRestListenerResponse>> listeners = new ArrayList<>();
@@ -41,8 +42,9 @@ public final class BrokerHooks {
     private RestSchemaEncoders restEncoders = MissingSchemaRegistry.INSTANCE;
     private Function<Lograft, RecordDecoder> consoleDecoders = cluster -> RecordDecoder.NONE;
     private GiveUpRangeHandler.SchemaIds lostSchemaIds = MissingSchemaRegistry.INSTANCE;
-    private final TieredReads tieredReads = new TieredReads();
-    private Optional<Supplier<BrokerStore>> ownStore = Optional.empty();
+    private FetchBatchSource tieredBatches = MissingRemoteTier.INSTANCE;
+    private RemoteTimestampLookup tieredTimes = MissingRemoteTier.INSTANCE;
+    private Supplier<BrokerStore> ownStore = BrokerStore::getDefaultInstance;
 
     /** Checks the records of topics whose settings ask for it. */
     public ProduceSchemaValidation produceValidation() {
@@ -80,23 +82,30 @@ public final class BrokerHooks {
         lostSchemaIds = ids;
     }
 
-    /** Reads a partition from its local log and from the tier behind it. It may be kept before the hook is filled. */
-    public TieredReads tieredReads() {
-        return tieredReads;
+    /** Reads a partition from its local log, and from the tier behind it. */
+    public FetchBatchSource tieredBatches() {
+        return tieredBatches;
     }
 
-    /** Lets {@code batches}, which must also serve the local log, and {@code times} answer all reads. */
-    public void readTiersWith(FetchBatchSource batches, RemoteTimestampLookup times) {
-        tieredReads.use(batches, times);
+    /** Searches the tier behind the local logs by time. */
+    public RemoteTimestampLookup tieredTimes() {
+        return tieredTimes;
     }
 
-    /** Describes this broker's remote store for the cluster's health. Empty if no option can open a store. */
-    public Optional<Supplier<BrokerStore>> ownStore() {
-        return ownStore;
+    /** Describes the store of that tier for the cluster's health. */
+    public BrokerStore ownStore() {
+        return ownStore.get();
     }
 
-    public void describeStoreWith(Supplier<BrokerStore> description) {
-        ownStore = Optional.of(description);
+    public boolean hasTier() {
+        return tieredBatches != MissingRemoteTier.INSTANCE;
+    }
+
+    /** Puts a tier behind the local logs. {@code batches} must serve the local logs too. */
+    public void useTier(FetchBatchSource batches, RemoteTimestampLookup times, Supplier<BrokerStore> store) {
+        tieredBatches = batches;
+        tieredTimes = times;
+        ownStore = store;
     }
 
     /** Creates an empty share group for the group coordinator. */

@@ -37,8 +37,8 @@ public final class ProduceAndFetchServices {
     public ProduceAndFetchServices(
             GrpcServiceFactory.Parts parts,
             GrpcServiceFactory.Threads threads,
-            FetchBatchSource batches,
-            RemoteTimestampLookup times,
+            Supplier<FetchBatchSource> batches,
+            Supplier<RemoteTimestampLookup> times,
             Supplier<ProduceSchemaValidation> schemas) {
         BrokerSession session = parts.session();
         ClusterState state = parts.state();

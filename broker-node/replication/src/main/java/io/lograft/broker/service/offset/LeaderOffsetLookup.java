@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Serves offset queries, such as Kafka's ListOffsets, from the logs that this broker leads. Before it returns an end
@@ -33,7 +34,7 @@ public final class LeaderOffsetLookup {
     private final PartitionLeaderLookup leaderLookup;
     private final FreshMetadataBarrier barrier;
     private final Function<ReplicaRuntime, Executor> readers;
-    private final RemoteTimestampLookup remote;
+    private final Supplier<RemoteTimestampLookup> remote;
 
     /** Creates a lookup without remote storage. {@code readers} runs the searches that may block on the disk. */
     public LeaderOffsetLookup(
@@ -41,7 +42,7 @@ public final class LeaderOffsetLookup {
             PartitionLeaderLookup leaderLookup,
             FreshMetadataBarrier barrier,
             Executor readers) {
-        this(partitions, leaderLookup, barrier, partition -> readers, RemoteTimestampLookup.NONE);
+        this(partitions, leaderLookup, barrier, partition -> readers, () -> RemoteTimestampLookup.NONE);
     }
 
     /** Creates a lookup with remote storage, and with an executor for each replica's disk. */
@@ -50,7 +51,7 @@ public final class LeaderOffsetLookup {
             PartitionLeaderLookup leaderLookup,
             FreshMetadataBarrier barrier,
             Function<ReplicaRuntime, Executor> readers,
-            RemoteTimestampLookup remote) {
+            Supplier<RemoteTimestampLookup> remote) {
         this.remote = remote;
         this.partitions = partitions;
         this.leaderLookup = leaderLookup;
@@ -114,12 +115,12 @@ public final class LeaderOffsetLookup {
                                         found(partition, committed, isolation, partition.log()::offsetOfGreatestTime)),
                                 readers.apply(partition))
                         .thenCompose(local -> orOlder(
-                                local, partition, found -> remote.greatestFrom(partition, found.timestampMs())));
+                                local, partition, found -> remote.get().greatestFrom(partition, found.timestampMs())));
             case OffsetLookupQuery.Position.AgeOf age ->
                 checked(partition, ofEnd)
                         .thenApplyAsync(
-                                ifCommitted(committed ->
-                                        RecordAgeLookup.of(age.offset(), partition, committed, isolation, remote)),
+                                ifCommitted(committed -> RecordAgeLookup.of(
+                                        age.offset(), partition, committed, isolation, remote.get())),
                                 readers.apply(partition));
             case OffsetLookupQuery.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
@@ -137,7 +138,7 @@ public final class LeaderOffsetLookup {
      * records.
      */
     public long estimateMs(ReplicaRuntime partition, long offset) {
-        return remote.estimateMs(partition, offset);
+        return remote.get().estimateMs(partition, offset);
     }
 
     /**
@@ -149,8 +150,8 @@ public final class LeaderOffsetLookup {
         int epoch = query.clientLeaderEpoch();
         Function<FetchDecision, OffsetLookupResult> local = ifCommitted(committed -> found(
                 partition, committed, query.isolation(), end -> partition.log().offsetForTime(timestampMs, end)));
-        Function<FetchDecision, CompletableFuture<OffsetLookupResult>> search =
-                verdict -> orOlder(local.apply(verdict), partition, found -> remote.firstFrom(partition, timestampMs));
+        Function<FetchDecision, CompletableFuture<OffsetLookupResult>> search = verdict ->
+                orOlder(local.apply(verdict), partition, found -> remote.get().firstFrom(partition, timestampMs));
         return checked(partition, callback -> partition.queries().checkEndOffset(epoch, callback))
                 .thenCompose(verdict -> {
                     if (verdict instanceof FetchDecision.Refused refused

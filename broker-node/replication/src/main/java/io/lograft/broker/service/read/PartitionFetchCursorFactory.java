@@ -14,6 +14,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Opens a {@link PartitionFetchCursor} for a consumer's fetch: finds the replica, and validates the client's offset and
@@ -24,7 +25,7 @@ public final class PartitionFetchCursorFactory {
     private final PartitionLeaderLookup leaderLookup;
     private final FetchOffsetValidator offsetValidator;
     private final LeaderOffsetLookup offsets;
-    private final FetchBatchSource source;
+    private final Supplier<FetchBatchSource> source;
     private final FetchBufferPool buffers;
 
     public PartitionFetchCursorFactory(
@@ -32,7 +33,7 @@ public final class PartitionFetchCursorFactory {
             PartitionLeaderLookup leaderLookup,
             FetchOffsetValidator offsetValidator,
             LeaderOffsetLookup offsets,
-            FetchBatchSource source,
+            Supplier<FetchBatchSource> source,
             FetchBufferPool buffers) {
         this.partitions = partitions;
         this.leaderLookup = leaderLookup;
@@ -71,7 +72,7 @@ public final class PartitionFetchCursorFactory {
                 ? wanted
                 : wanted.pastExpiredGap(partition.gaps(), partition.view().logStartOffset());
         PartitionFetchCursor cursor =
-                new PartitionFetchCursor(partition, start, leaderLookup, source, loop, reader, wake);
+                new PartitionFetchCursor(partition, start, leaderLookup, source.get(), loop, reader, wake);
         if (partition == null) {
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
             cursor.refuse(notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch());
@@ -107,11 +108,6 @@ public final class PartitionFetchCursorFactory {
     /** The memory that the consumers of all protocols share. */
     public FetchBufferPool buffers() {
         return buffers;
-    }
-
-    /** Returns the batch source, for readers that have a dedicated thread and need no cursor. */
-    public FetchBatchSource source() {
-        return source;
     }
 
     private void openAtFollower(PartitionFetchCursor cursor, ReplicaRuntime partition, FetchStartPosition start) {

@@ -148,14 +148,13 @@ final class CombinedBroker {
                 uploads::reportLostObject);
         member.repairs().readBucketBy(remote.repairs()::read);
         intakes = ProduceBatchDispatcherFixture.environment(member.registry(), facts, loops);
-        offsets =
-                new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote.times());
+        offsets = new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote::times);
         reader = new PartitionFetchCursorFactory(
                 member.registry(),
                 facts,
                 new FetchOffsetValidator(facts, barrier),
                 offsets,
-                remote,
+                () -> remote,
                 FetchBufferPool.unpooled());
         producerIds = new BrokerProducerIdAllocator(process.brokerId(), session);
         groupCoordinators = groupCoordinators();

@@ -79,7 +79,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
                 new MirrorContext(
                         address -> part.connect(process),
                         new MirrorTargetMetadataClient(new State(process.brokerId(), session), this::submit),
-                        new MirrorTargetLogs(process.member().registry(), FetchBatchSource.LOCAL),
+                        new MirrorTargetLogs(process.member().registry(), () -> FetchBatchSource.LOCAL),
                         this,
                         new Access(session),
                         settings(),

@@ -71,7 +71,7 @@ final class DamagedBroker {
                 facts,
                 new FetchOffsetValidator(facts, barrier),
                 new LeaderOffsetLookup(registry, facts, barrier, Runnable::run),
-                source,
+                () -> source,
                 FetchBufferPool.unpooled());
         transactions = new SimTransactionHost(cluster.machines(), process);
     }

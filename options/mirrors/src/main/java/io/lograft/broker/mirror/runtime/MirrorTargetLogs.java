@@ -4,13 +4,14 @@ import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Finds the logs of the mirrored partitions that this broker leads. Safe for use by several threads. */
 public final class MirrorTargetLogs {
     private final LocalReplicaRegistry partitions;
-    private final FetchBatchSource readSource;
+    private final Supplier<FetchBatchSource> readSource;
 
-    public MirrorTargetLogs(LocalReplicaRegistry partitions, FetchBatchSource readSource) {
+    public MirrorTargetLogs(LocalReplicaRegistry partitions, Supplier<FetchBatchSource> readSource) {
         this.partitions = partitions;
         this.readSource = readSource;
     }
@@ -25,6 +26,6 @@ public final class MirrorTargetLogs {
 
     /** Returns the source of reads that may also reach remote storage. */
     FetchBatchSource readSource() {
-        return readSource;
+        return readSource.get();
     }
 }

@@ -68,7 +68,7 @@ final class MirrorPartitionVerifierTest {
         MirrorContext context = new MirrorContext(
                 address -> source(),
                 new MirrorTargetMetadataClient(new FuzzedState(metadata), metadata::submit),
-                new MirrorTargetLogs(partitions, FetchBatchSource.LOCAL),
+                new MirrorTargetLogs(partitions, () -> FetchBatchSource.LOCAL),
                 null,
                 null,
                 new MirrorContext.Settings(

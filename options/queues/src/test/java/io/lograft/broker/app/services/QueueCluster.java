@@ -79,7 +79,7 @@ final class QueueCluster extends TransactionalCluster {
                                 facts,
                                 new FetchOffsetValidator(facts, barrier),
                                 offsets,
-                                FetchBatchSource.LOCAL,
+                                () -> FetchBatchSource.LOCAL,
                                 FetchBufferPool.unpooled()),
                         offsets,
                         loops,

@@ -46,8 +46,7 @@ public final class MirrorWiring {
                 new MirrorContext(
                         new KafkaMirrorSourceConnector(files, copiers),
                         new MirrorTargetMetadataClient(parts.state(), parts.topicCommands()),
-                        new MirrorTargetLogs(
-                                parts.registry(), core.partitions().reader().source()),
+                        new MirrorTargetLogs(parts.registry(), core.hooks()::tieredBatches),
                         new GrpcMirrorTargetClusterClient(coordinators.groups(), queues, parts.peers()),
                         new AuditedMirrorAclWriter(core.security().authorizer(), access),
                         new MirrorContext.Settings(

@@ -94,8 +94,7 @@ public final class RemoteStorageWiring {
         RemoteStorageServiceApi service = new RemoteStorageAdminWiring(remote, settings, core.member(), core.threads())
                 .addTo(core.lifecycle(), parts.state(), core.partitions().replicas(), backups, core.fatal());
         RemoteStorageAccessRules.addTo(core.security().accessRules());
-        core.hooks().readTiersWith(remote.reads, remote.reads.times());
-        core.hooks().describeStoreWith(service::ownStore);
+        core.hooks().useTier(remote.reads, remote.reads.times(), service::ownStore);
     }
 
     /** Starts no thread but one loop until a topic uses the store. */

@@ -195,7 +195,7 @@ public final class SchemaRegistryWiring {
         metrics.register(SchemaMetric.SCHEMA_CHANGES, changes::changeCount);
         metrics.register(SchemaMetric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
         metrics.register(Metric.MEMORY_USED, MemoryBudgetCategory.PARSED_SCHEMAS.label(), parsed::usedBytes);
-        core.timers().scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
+        core.member().loop().scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
         endpoint.open(
                 new SchemaRegistryRestHandler(reads, changes, core.security().httpAuthenticator()::caller),
                 core.listeners());
