@@ -282,17 +282,17 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, 0, -Xmx512m -XX:+UseSerialGC",
-        "1, 512, -Xmx256m -XX:+UseSerialGC",
-        "1, 1024, -Xmx512m -XX:+UseSerialGC",
-        "2, 24576, -Xmx1024m -XX:+UseSerialGC",
-        "16, 8192, -Xmx1024m -XX:+UseSerialGC",
-        "4, 16384, -Xmx2048m -XX:+UseG1GC",
-        "16, 65536, -Xmx8192m -XX:+UseG1GC",
-        "96, 786432, -Xmx8192m -XX:+UseG1GC"
+        "0, 0, -Xmx512m",
+        "1, 512, -Xmx256m",
+        "1, 1024, -Xmx512m",
+        "2, 24576, -Xmx1024m",
+        "16, 8192, -Xmx1024m",
+        "4, 16384, -Xmx2048m",
+        "16, 65536, -Xmx8192m",
+        "96, 786432, -Xmx8192m"
     })
-    void heapAndCollectorFitTheMachine(String cores, String memoryMib, String expected) throws Exception {
-        String line = ". bin/jvm-options; options_for $0 $1; echo $heap_options $collector_option";
+    void theHeapFitsTheMachine(String cores, String memoryMib, String expected) throws Exception {
+        String line = ". bin/jvm-options; options_for $0 $1; echo $heap_options";
         assertThat(Shell.inRoot()
                         .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
                         .orFail())
@@ -301,50 +301,29 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8, 15800, LOGRAFT_HEAP_OPTS, -Xmx6g, -XX:+UseG1GC",
-        "8, 15800, LOGRAFT_JAVA_OPTS, -XX:MaxHeapSize=6442450944, -XX:+UseG1GC",
-        "8, 8000, LOGRAFT_HEAP_OPTS, -XX:MaxRAMPercentage=50.0, -XX:+UseG1GC",
-        "8, 15800, LOGRAFT_HEAP_OPTS, -Xms1g, -XX:+UseG1GC",
-        "8, 15800, LOGRAFT_HEAP_OPTS, -Xmx1.5g, -XX:+UseSerialGC",
-        "16, 65536, LOGRAFT_HEAP_OPTS, -Xmx6g -Xmx1024M, -XX:+UseSerialGC",
-        "64, 2048, LOGRAFT_HEAP_OPTS, '', -XX:+UseSerialGC -XX:ActiveProcessorCount=8"
+        "128, 15800, LOGRAFT_HEAP_OPTS, -Xmx6g, 96",
+        "128, 15800, LOGRAFT_JAVA_OPTS, -XX:MaxHeapSize=6442450944, 96",
+        "128, 8000, LOGRAFT_HEAP_OPTS, -XX:MaxRAMPercentage=50.0, 62",
+        "128, 15800, LOGRAFT_HEAP_OPTS, -Xms1g, 61",
+        "128, 15800, LOGRAFT_HEAP_OPTS, -Xmx1.5g, 30",
+        "128, 65536, LOGRAFT_HEAP_OPTS, -Xmx6g -Xmx1024M, 16",
+        "64, 2048, LOGRAFT_HEAP_OPTS, '', 8"
     })
-    void collectorAndCoresFitTheRealHeap(String cores, String memoryMib, String variable, String value, String expected)
+    void theCoresFitTheRealHeap(String cores, String memoryMib, String variable, String value, String expected)
             throws Exception {
-        String line = ". bin/jvm-options; options_for $0 $1; echo $collector_option $cores_option";
+        String line = ". bin/jvm-options; options_for $0 $1; echo $cores_option";
         assertThat(Shell.inRoot()
                         .with(variable, value)
                         .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
                         .orFail())
-                .isEqualTo(expected + "\n");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "-Xmx1g, '', -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=204m",
-        "-Xmx1g, -Xmx256m, -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=51m",
-        "-Xmx5g -XX:+UseSerialGC, '', -XX:NewRatio=1 -XX:SurvivorRatio=4 -XX:MaxNewSize=1024m",
-        "-Xmx2g, '', ''",
-        "-Xmx1g, -XX:+UseParallelGC, ''",
-        "-Xmx1g -Xmn400m, '', ''",
-        "-Xmx1g, -XX:NewSize=400m, ''",
-        "-Xmx1g, -XX:NewRatio=3, ''",
-        "-Xmx1g, -XX:SurvivorRatio=8, ''"
-    })
-    void theYoungGenerationIsSizedForTheSerialCollectorUnlessTheUserSizesIt(String heap, String more, String expected)
-            throws Exception {
-        assertThat(Shell.inRoot()
-                        .with("LOGRAFT_HEAP_OPTS", heap)
-                        .with("LOGRAFT_JAVA_OPTS", more)
-                        .run(TIMEOUT, "sh", "-c", ". bin/jvm-options; options_for 2 4096; echo $young_options")
-                        .orFail())
-                .isEqualTo(expected + "\n");
+                .isEqualTo("-XX:ActiveProcessorCount=" + expected + "\n");
     }
 
     @Test
-    void aBrokerGetsItsYoungGenerationAndTheCollectorOfItsHeapOptions() throws Exception {
-        assertThat(argumentsOfJava(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx1g"), "broker start"))
-                .contains("-XX:+UseSerialGC", "-XX:SurvivorRatio=4");
+    void aBrokerGetsG1UnlessItsHeapOptionsNameACollector() throws Exception {
+        assertThat(argumentsOfJava(shell.with("LOGRAFT_HEAP_OPTS", "-Xmx256m"), "broker start"))
+                .contains("-XX:+UseG1GC")
+                .doesNotContain("UseSerialGC");
         assertThat(argumentsOfJava(shell.with("LOGRAFT_HEAP_OPTS", "-XX:+UseZGC"), "broker start"))
                 .contains("UseZGC")
                 .doesNotContain("UseSerialGC", "UseG1GC");

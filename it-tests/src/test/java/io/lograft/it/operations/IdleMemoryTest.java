@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers with the launcher's options return memory after bulk traffic, with each collector that it chooses. */
+/** Brokers with the launcher's options return memory after bulk traffic, and no pause costs an election. */
 @Tag("operations")
 @Tag("long")
 final class IdleMemoryTest {
@@ -35,21 +35,10 @@ final class IdleMemoryTest {
     void residentMemoryFallsOnceTheTrafficHasEnded(@TempDir Path root) throws Exception {
         brokers.surround(1, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx1g"));
         brokers.surround(2, Map.of("LOGRAFT_HEAP_OPTS", "-Xms32m -Xmx2g"));
-        // With the default timeouts, brokers on a busy machine would rightly refuse the pause.
-        brokers.start(
-                root,
-                "metadata.election.timeout.min.ms=10000",
-                "metadata.election.timeout.max.ms=12000",
-                "broker.session.timeout.ms=10000");
-        assertThat(brokers.said(1)).contains("collected by Copy");
-        assertThat(brokers.said(2)).contains("collected by G1");
+        brokers.start(root);
+        assertThat(brokers.said(1)).contains("collected by G1");
 
         writeInBulk();
-        Eventually.holds(
-                Duration.ofSeconds(10),
-                "the serial collector has collected before the heap is full",
-                () -> brokers.said(1).contains("its old generation held"));
-        assertThat(brokers.said(2)).doesNotContain("its old generation held");
         List<String> changesBefore = electionsAndFencings();
         Map<Integer, Long> busyKib = new HashMap<>();
         for (int id : brokers.ids()) {
@@ -58,10 +47,9 @@ final class IdleMemoryTest {
 
         for (int id : brokers.ids()) {
             Eventually.holds(
-                    Duration.ofSeconds(90),
-                    "broker " + id + " has collected, and is resident with much less than " + busyKib.get(id) + " KiB",
-                    () -> brokers.said(id).contains("is idle and has collected its garbage")
-                            && residentKib(id) < busyKib.get(id) - RETURNED_KIB_MIN);
+                    Duration.ofMinutes(4),
+                    "broker " + id + " is resident with much less than " + busyKib.get(id) + " KiB",
+                    () -> residentKib(id) < busyKib.get(id) - RETURNED_KIB_MIN);
         }
         assertThat(electionsAndFencings()).isNotEmpty().isEqualTo(changesBefore);
     }

@@ -21,7 +21,7 @@ class ShippedDefaultsTest {
     @TempDir
     Path directory;
 
-    /** The launcher chooses this heap, and with it G1, on an ordinary laptop. A machine with two cores never gets it by itself. */
+    /** The launcher chooses this heap on an ordinary laptop. A machine with two cores never gets it by itself. */
     @Test
     @Tag("long")
     void aLocalClusterWithTheHeapOfALaptopServesEveryClientThroughEveryBroker() throws Exception {

@@ -9,7 +9,7 @@
  *   <li>{@code FirstGuidesTest}: the ports, directories and bootstrap address of {@code quickstart},
  *       {@code local start} and the commands; the heap, compiler, cores and threads; and the partitions of the internal
  *       topics of groups and queues.
- *   <li>{@code ShippedDefaultsTest}: the files in {@code config}; the larger heap and G1, which a laptop gets; and
+ *   <li>{@code ShippedDefaultsTest}: the files in {@code config}; the larger heap, which a laptop gets; and
  *       {@code balance.disk.max.percent}, on a file system of its own.
  *   <li>{@code ShippedContainersTest}: the compose file's ports, project and image, also with the profile
  *       {@code secure}; and {@code security.mode} beyond loopback.

@@ -23,7 +23,6 @@ import io.lograft.broker.app.member.KnownVotersFile;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.process.FileDescriptorBudget;
-import io.lograft.broker.app.process.IdleMemoryReleaser;
 import io.lograft.broker.app.process.OsNetworkThreadInspector;
 import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.app.security.SecurityWiring;
@@ -310,15 +309,6 @@ public final class BrokerNode implements AutoCloseable {
                 .addListener(
                         new SettingChangeListener<>(settings, config.network()::connections, admission::reconfigure));
         lifecycle.onStart(() -> new HeapBudgetUpdater(config, this::image).start(member.loop()));
-        if (IdleMemoryReleaser.isEnabled()) {
-            lifecycle.onStart(() -> new IdleMemoryReleaser(
-                            metrics::trafficBytes,
-                            partitions.reader().buffers(),
-                            member.writeBuffers(),
-                            config.metadata().timings().electionMinMs(),
-                            config.sessionTimeout().toMillis())
-                    .start(threads.loop("idle-memory", Clock.SYSTEM)));
-        }
     }
 
     /** This precedes the components' starts, because they need the gRPC port and its services. */

@@ -105,11 +105,6 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         return new Commits(commitTime.count(), commitTime.totalTime(TimeUnit.MILLISECONDS));
     }
 
-    /** Returns the bytes of the records that this broker has appended, or that consumers have fetched. */
-    public long trafficBytes() {
-        return (long) (producedBytes.count() + replicatedBytes.count() + fetchedBytes.count());
-    }
-
     /** Returns all metrics in the Prometheus text format. */
     public String scrape() {
         MetricFamily commits = new MetricFamily(Metric.COMMIT_HISTOGRAM);

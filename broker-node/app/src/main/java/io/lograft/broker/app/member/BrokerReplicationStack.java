@@ -291,11 +291,6 @@ public final class BrokerReplicationStack {
         return added;
     }
 
-    /** Returns the pools of all log directories. */
-    public List<WriteBufferPool> writeBuffers() {
-        return List.copyOf(writeBuffers);
-    }
-
     private ReplicateRequest.Hello hello() {
         return ReplicateRequest.Hello.newBuilder()
                 .setClusterId(session.clusterId())

@@ -73,11 +73,4 @@ final class ChunkPool {
     synchronized long usedBytes() {
         return (long) (allocatedCount - free.size()) * config().chunkBytes();
     }
-
-    synchronized void dropIfUnused() {
-        if (free.size() == allocatedCount) {
-            free.clear();
-            allocatedCount = 0;
-        }
-    }
 }

@@ -79,11 +79,6 @@ public final class WriteBufferPool {
         return chunks.usedBytes();
     }
 
-    /** Drops the memory unless a buffer has some. The next garbage collection frees it. */
-    public void dropUnusedMemory() {
-        chunks.dropIfUnused();
-    }
-
     /** Deletes an earlier process's marker. Must be called once the cluster no longer relies on what that may have lost. */
     public void lossesReported() throws IOException {
         synchronized (this) {

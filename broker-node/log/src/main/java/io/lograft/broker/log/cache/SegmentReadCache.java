@@ -70,7 +70,7 @@ public final class SegmentReadCache {
         int holdCount;
     }
 
-    /** Creates a cache that allocates its blocks on demand, and keeps them until {@link #dropUnusedBlocks}. */
+    /** Creates a cache that allocates its blocks on demand, and keeps them. */
     public SegmentReadCache(long bytesMax, LongSupplier clockMs) {
         this.blocksMax = bytesMax / BLOCK_BYTES;
         this.clockMs = clockMs;
@@ -105,16 +105,6 @@ public final class SegmentReadCache {
     /** The size of the blocks that loans hold. */
     public synchronized long lentBytes() {
         return (long) (blockCount - idle.size()) * BLOCK_BYTES;
-    }
-
-    /** Drops the blocks that no loan holds, with their ranges. The next garbage collection frees their memory. */
-    public synchronized void dropUnusedBlocks() {
-        idle.forEach(block -> block.contents.forEach(this::forget));
-        if (idle.contains(open)) {
-            open = null;
-        }
-        blockCount -= idle.size();
-        idle.clear();
     }
 
     /** Returns the entry that contains the offset, and holds its block. Returns null on a miss. */

@@ -32,24 +32,6 @@ final class SegmentReadCacheTest {
     }
 
     @Test
-    void unusedBlocksAreDroppedAndLentOnesStay() throws IOException {
-        loadAndSend(0, BLOCK_BYTES);
-        loadAndSend(10, 100);
-        try (SegmentReadCache.Loan loan = cache.loan()) {
-            assertThat(loan.find(FILE, 0)).isPresent();
-            cache.dropUnusedBlocks();
-            assertThat(List.of(cache.allocatedBytes(), cache.lentBytes())).containsOnly((long) BLOCK_BYTES);
-        }
-        assertThat(List.of(has(0), has(10))).containsExactly(true, false);
-
-        loadAndSend(20, 100);
-
-        assertThat(List.of(has(0), has(20))).containsOnly(true);
-        assertThat(cache.allocatedBytes()).isEqualTo(2L * BLOCK_BYTES);
-        assertThat(cache.lentBytes()).isZero();
-    }
-
-    @Test
     void theLeastRecentlyUsedBlockIsOverwritten() throws IOException {
         loadAndSend(0, BLOCK_BYTES);
         loadAndSend(10, BLOCK_BYTES);

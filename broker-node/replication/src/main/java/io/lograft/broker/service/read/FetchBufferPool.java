@@ -44,15 +44,6 @@ public final class FetchBufferPool {
         return lentBytes() > bytesMax / 2;
     }
 
-    public long allocatedBytes() {
-        return cache.allocatedBytes();
-    }
-
-    /** Drops the memory that no loan holds. The next garbage collection frees it. */
-    public void dropUnusedBlocks() {
-        cache.dropUnusedBlocks();
-    }
-
     public void reportTo(BrokerMetrics metrics) {
         metrics.register(Metric.READ_CACHE_HITS, cache::hitCount);
         metrics.register(Metric.READ_CACHE_MISSES, cache::missCount);
