@@ -38,6 +38,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class ClientMemoryLoads implements AutoCloseable {
     private static final int SMALL_BYTES = 100_000;
     private static final int LARGE_BYTES = 7 << 20;
+    private static final int TAIL_PARTITIONS = 8;
     private static final int HOLD_MS = 300_000;
     private static final Metadata NO_HEADERS = new Metadata();
 
@@ -46,6 +47,7 @@ final class ClientMemoryLoads implements AutoCloseable {
     private final FeatureMemoryLoads topics;
     private final ByteString small;
     private final ByteString large;
+    private final ByteString tails;
     private ByteString stalled;
     private List<Integer> stalledPartitions;
     private int pagesRead;
@@ -59,6 +61,7 @@ final class ClientMemoryLoads implements AutoCloseable {
         topics.append(small, 0, batch(SMALL_BYTES), 100);
         large = topics.createTopic(NewTopic.of("large").withConfig("max.message.bytes", Integer.toString(8 << 20)));
         topics.append(large, 0, batch(LARGE_BYTES), 1);
+        tails = topics.createTopic(NewTopic.of("tails").withPartitions(TAIL_PARTITIONS));
         topics.createTopic(NewTopic.of("idle"));
         cluster.queues().create(NewQueue.of("work", "small").withSetting("share.auto.offset.reset", "earliest"));
     }
@@ -133,8 +136,11 @@ final class ClientMemoryLoads implements AutoCloseable {
         }
     }
 
-    void appendToLogTail() {
-        topics.append(small, 0, batch(SMALL_BYTES), 10);
+    /** A log keeps its last batch for seconds, but the batches before it only if they have come fast. */
+    void appendToLogTails() {
+        for (int partition = 0; partition < TAIL_PARTITIONS; partition++) {
+            topics.append(tails, partition, batch(5 * SMALL_BYTES), 1);
+        }
     }
 
     void leaveKafkaRequestUnfinished() throws IOException {

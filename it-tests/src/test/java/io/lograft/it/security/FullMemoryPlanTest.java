@@ -235,7 +235,7 @@ final class FullMemoryPlanTest {
             case OPEN_CALLS -> clients::openCalls;
             case KAFKA_REQUESTS -> clients::leaveKafkaRequestUnfinished;
             case PRODUCE_APPENDED, PRODUCE_WAITING -> clients::produceToStalledPartitions;
-            case LOG_TAILS -> clients::appendToLogTail;
+            case LOG_TAILS -> clients::appendToLogTails;
             // A read counts only until its consumer takes it, which no client can delay.
             case DISK_READS -> () -> {};
             // A write buffer is emptied within milliseconds, and a full pool refuses nothing.
