@@ -136,6 +136,11 @@ public record SettingLayers(ClusterImage image, BrokerId broker) {
         return overrides(topic.configs(), isOfBrokers(topic));
     }
 
+    /** Returns the overrides of a client's topic without settings of its own. Internal topics get some of them. */
+    public SortedMap<String, String> inherited() {
+        return overrides(Map.of(), false);
+    }
+
     /** Returns the overrides that a deleted topic would have after its restore. */
     public SortedMap<String, String> overrides(DeletedTopicRecord deleted) {
         return overrides(deleted.topic().configs(), false);

@@ -1,39 +1,28 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.MirrorHoldConfig;
-import io.lograft.broker.log.config.RestoreHoldConfig;
 import io.lograft.broker.replica.CommitModes;
 import io.lograft.broker.replica.ElectionState;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
-import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.control.SettingLayers;
 import io.lograft.metadata.control.SickReplicaPolicy;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.ProducedRecordSettingTable;
-import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.DeletionHold;
 import io.lograft.model.FlushMode;
-import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
@@ -45,7 +34,12 @@ final class DesiredReplicaStateFactory {
 
     /** Builds the specification of this broker's replica of a partition. */
     static DesiredReplicaState spec(
-            ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self, ReplicaDefaults defaults) {
+            ClusterImage image,
+            TopicImage topic,
+            TopicReplicaSettings settings,
+            PartitionImage partition,
+            BrokerId self,
+            ReplicaDefaults defaults) {
         List<Member> members = partition.replicas().stream()
                 .map(replica -> member(image, partition, replica, topic.effectiveMinIsr(partition)))
                 .toList();
@@ -68,48 +62,21 @@ final class DesiredReplicaStateFactory {
                                 .map(move -> Set.copyOf(move.target()))
                                 .orElse(Set.of())),
                 new ElectionState(partition.epochGap(), absent(image, partition), Set.copyOf(partition.missingLogs())));
-        SettingLayers layers = new SettingLayers(image, self);
-        SortedMap<String, String> settings = layers.overrides(topic);
-        RestoreHoldConfig restoreHold =
-                RestoreHoldConfig.of(settings, topic.growth().resumedMs());
-        Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
-        LogConfig ofBroker = layers.override(ProducedRecordSettingTable.PRODUCER_EXPIRY)
-                .map(defaults.log()::withProducerExpiry)
-                .orElse(defaults.log());
-        LogConfig log = withMirrorHold(
-                logConfig(ofBroker, settings, topic.internalTopic(), restoreHold),
-                image,
-                new PartitionId(topic.id(), partition.partition()),
-                defaults);
-        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
-                .filter(mirror -> !mirror.keepsRecords())
-                .isPresent()) {
-            // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
-            log = log.withCleanup(log.cleanup().withRetentionSuspended());
-        }
-        // Compaction of an internal topic removes only replaced state, and a failover has to read all that is left.
-        if (!topic.internal()) {
-            log = log.withCleanup(log.cleanup().heldBy(image.deletionGate()));
-        }
-        if (topic.isSealed()) {
-            log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.DELETED_TOPIC));
-        }
-        RemoteLogRecord uploaded = image.remote().log(new PartitionId(topic.id(), partition.partition()));
+        PartitionId id = new PartitionId(topic.id(), partition.partition());
+        LogConfig log = withMirrorHold(settings.log(), image, id, defaults);
+        RemoteLogRecord uploaded = image.remote().log(id);
         if (log.cleanup().compacts() && uploaded.extent().isTier()) {
             log = log.withCleanup(log.cleanup().heldBy(DeletionHold.Reason.TIER));
         }
-        ProduceRules rules = defaults.produce()
-                .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
-                .withWriteBan(ban(topic, link));
         return new DesiredReplicaState(
-                new PartitionId(topic.id(), partition.partition()),
+                id,
                 new TopicPartition(topic.name(), partition.partition()),
                 log,
-                log.cleanup().compacts() ? rules.requiringKeys() : rules,
+                settings.produce(),
                 configuration,
                 joining(partition),
                 topic.internal(),
-                RemoteLogConfigAndRange.of(defaults.tier().with(settings).under(log.cleanup()), uploaded, restoreHold),
+                RemoteLogConfigAndRange.of(settings.tier().under(log.cleanup()), uploaded, settings.restoreHold()),
                 topic.growth().gapsOf(partition.partition()));
     }
 
@@ -153,15 +120,6 @@ final class DesiredReplicaStateFactory {
                 .orElse(log);
     }
 
-    private static Optional<TopicReadOnlyReason> ban(TopicImage topic, Optional<TopicLink> link) {
-        if (link.isPresent()) {
-            return Optional.of(new TopicReadOnlyReason(link.get().refusalToWrite(topic.name()), true));
-        }
-        return TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
-                ? Optional.of(new TopicReadOnlyReason("topic " + topic.name() + " has read.only=true", false))
-                : Optional.empty();
-    }
-
     /** Returns the replicas that a throttled reassignment adds and that are not yet in the ISR. */
     static DesiredReplicaState.Joining joining(PartitionImage partition) {
         return partition
@@ -186,23 +144,5 @@ final class DesiredReplicaStateFactory {
                 broker.map(own -> own.isAvailable(replica.directory())).orElse(false)
                         && new SickReplicaPolicy(image, partition).mayBeInSync(id, minimum),
                 partition.isDoubtful(id));
-    }
-
-    /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */
-    static LogConfig logConfig(
-            LogConfig broker,
-            Map<String, String> topic,
-            Optional<InternalTopic> internal,
-            RestoreHoldConfig restoreHold) {
-        // Schemas are rarely replaced, so their log is little more than their live state.
-        boolean isOfCoordinator =
-                internal.filter(kind -> kind != InternalTopic.SCHEMAS).isPresent();
-        LogConfig log = broker.with(topic);
-        CleanupConfig cleanup = log.cleanup();
-        return log.withCleanup(CleanupConfig.withoutHolds(
-                cleanup.deletes(),
-                cleanup.compacts(),
-                cleanup.retention(),
-                cleanup.compaction().withRole(isOfCoordinator, restoreHold)));
     }
 }

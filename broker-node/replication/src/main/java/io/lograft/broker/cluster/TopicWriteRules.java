@@ -3,8 +3,8 @@ package io.lograft.broker.cluster;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 import java.util.Optional;
 
@@ -24,14 +24,13 @@ public record TopicWriteRules(
 
     /** Derives the rules as the preferred leader of the first partition would, if it had these defaults. */
     public static TopicWriteRules of(ClusterImage image, TopicImage topic, ReplicaDefaults defaults) {
-        PartitionImage first = topic.partitions().getFirst();
-        var replica = DesiredReplicaStateFactory.spec(
-                image, topic, first, first.replicas().getFirst().broker(), defaults);
-        LogConfig log = replica.log();
+        BrokerId leader = topic.partitions().getFirst().replicas().getFirst().broker();
+        TopicReplicaSettings settings = TopicReplicaSettings.of(image, topic, leader, defaults);
+        LogConfig log = settings.log();
         return new TopicWriteRules(
                 topic.partitions().size(),
                 topic.internalTopic(),
-                replica.produce(),
+                settings.produce(),
                 log.cleanup().deletes() ? log.cleanup().retention().ms() : -1,
                 log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME);
     }

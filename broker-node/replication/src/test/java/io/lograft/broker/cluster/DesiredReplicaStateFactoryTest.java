@@ -69,7 +69,12 @@ class DesiredReplicaStateFactoryTest {
         ReplicaDefaults defaults =
                 new ReplicaDefaults(1, BROKER, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS);
         return DesiredReplicaStateFactory.spec(
-                        image, topic, topic.partitions().getFirst(), FuzzedMetadata.SELF, defaults)
+                        image,
+                        topic,
+                        TopicReplicaSettings.of(image, topic, FuzzedMetadata.SELF, defaults),
+                        topic.partitions().getFirst(),
+                        FuzzedMetadata.SELF,
+                        defaults)
                 .log();
     }
 
@@ -125,7 +130,7 @@ class DesiredReplicaStateFactoryTest {
 
     @Test
     void aTopicThatSaysNothingFollowsTheBroker() {
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, Map.of(), Optional.empty(), RestoreHoldConfig.NONE))
+        assertThat(TopicReplicaSettings.logConfig(BROKER, Map.of(), Optional.empty(), RestoreHoldConfig.NONE))
                 .isEqualTo(BROKER);
     }
 
@@ -139,7 +144,7 @@ class DesiredReplicaStateFactoryTest {
                 "min.compaction.lag.ms", "8",
                 "max.compaction.lag.ms", "9",
                 "delete.retention.ms", "10");
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
+        assertThat(TopicReplicaSettings.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
                         .cleanup())
                 .isEqualTo(CleanupConfig.withoutHolds(
                         true, true, new RetentionConfig(-1, 77), CompactionConfig.ofUserTopic(0.25, 8, 9, 10)));
@@ -147,7 +152,7 @@ class DesiredReplicaStateFactoryTest {
 
     @Test
     void aCompactedTopicIsNotDeletedFrom() {
-        CleanupConfig cleanup = DesiredReplicaStateFactory.logConfig(
+        CleanupConfig cleanup = TopicReplicaSettings.logConfig(
                         BROKER, Map.of("cleanup.policy", "compact"), Optional.empty(), RestoreHoldConfig.NONE)
                 .cleanup();
         assertThat(cleanup.compacts()).isTrue();
@@ -158,11 +163,11 @@ class DesiredReplicaStateFactoryTest {
     void aCoordinatorsTopicRollsEarlyWhateverSizeItWasCreatedWith() {
         Map<String, String> topic = Map.of("cleanup.policy", "compact", "segment.bytes", "104857600");
         for (InternalTopic kind : List.of(InternalTopic.OFFSETS, InternalTopic.TRANSACTIONS, InternalTopic.QUEUES)) {
-            assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.of(kind), RestoreHoldConfig.NONE)
+            assertThat(TopicReplicaSettings.logConfig(BROKER, topic, Optional.of(kind), RestoreHoldConfig.NONE)
                             .rollBytes(0))
                     .isEqualTo(512 << 10);
         }
-        assertThat(DesiredReplicaStateFactory.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
+        assertThat(TopicReplicaSettings.logConfig(BROKER, topic, Optional.empty(), RestoreHoldConfig.NONE)
                         .rollBytes(0))
                 .isEqualTo(100 << 20);
     }

@@ -2,6 +2,8 @@ package io.lograft.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
 import io.lograft.broker.Founding;
 import io.lograft.broker.MetadataCommandFixture;
 import io.lograft.broker.log.config.LogConfig;
@@ -35,11 +37,13 @@ import org.junit.jupiter.api.Test;
 class ReplicaMetadataApplierTest {
     private static final BrokerId SELF = new BrokerId(1);
 
+    private int visitCount;
     private final List<DesiredReplicaState> configured = new ArrayList<>();
     private final ReplicaMetadataApplier feed = new ReplicaMetadataApplier(
             SELF,
             new Keeper(),
-            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS));
+            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS),
+            () -> visitCount++);
     private ClusterImage image = ClusterImage.empty();
 
     private final class Keeper implements ReplicaAssignmentListener {
@@ -84,6 +88,51 @@ class ReplicaMetadataApplierTest {
         createTopic(1, "orders", false);
         createTopic(2, "__consumer_offsets", true);
         configured.clear();
+    }
+
+    private int visitsOf(MetadataCommand command) {
+        visitCount = 0;
+        submit(command);
+        return visitCount;
+    }
+
+    private static MetadataCommand set(SettingsOwner owner, String key, String value) {
+        return new MetadataCommand.AlterSettings(owner, new TreeMap<>(Map.of(key, value)), new TreeSet<>(), false);
+    }
+
+    @Test
+    void aChangeVisitsOnlyTheReplicasThatItConcerns() {
+        start();
+        assertThat(visitsOf(new MetadataCommand.AddPartitions("orders", 50, 0, 0)))
+                .isEqualTo(49);
+        createTopic(3, "small", false);
+        BrokerAddress address = new BrokerAddress("other", 7400, "");
+        BrokerRef own = image.brokers().get(SELF).ref();
+
+        assertThat(visitsOf(new MetadataCommand.DeleteTopic("small", Optional.empty())))
+                .isEqualTo(1);
+        assertThat(List.of(
+                        new MetadataCommand.AlterAccess(
+                                List.of(AccessRule.allow("ann", Operation.READ, "orders")), List.of()),
+                        set(SettingsOwner.ALL_BROKERS, "logging.level", "debug"),
+                        set(SettingsOwner.group("readers"), "consumer.session.timeout.ms", "50000"),
+                        new MetadataCommand.AnnounceKafkaAddresses(own, List.of(address)),
+                        MetadataCommandFixture.registerBroker(
+                                new BrokerId(2), new UUID(2, 2), "", address, List.of(), true),
+                        set(SettingsOwner.broker(new BrokerId(2)), "log.retention.ms", "77")))
+                .allSatisfy(command -> assertThat(visitsOf(command)).isZero());
+        assertThat(visitsOf(set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "77")))
+                .isEqualTo(51);
+    }
+
+    @Test
+    void theReplicasOfATopicShareItsParsedSettings() {
+        start();
+        submit(new MetadataCommand.AddPartitions("orders", 2, 0, 0));
+        submit(new MetadataCommand.AddPartitions("orders", 3, 0, 0));
+
+        assertThat(configured).hasSize(2);
+        assertThat(configured.getLast().log()).isSameAs(configured.getFirst().log());
     }
 
     @Test

@@ -219,7 +219,7 @@ public final class BrokerReplicationStack {
                 settings.maintenance().scrub());
         followers.verifyBy(repairs::verify);
         replicas.repairBy(repairs);
-        ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults());
+        ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults(), loop::checkIn);
         metadataCopies = new MetadataCopyKeeper(session, loop, hosts, relay::diverged);
         session.addListener(metadataCopies);
         session.reportLogsFrom(metadataCopies::report);
