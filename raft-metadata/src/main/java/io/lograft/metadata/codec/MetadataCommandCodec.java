@@ -68,6 +68,12 @@ public final class MetadataCommandCodec {
                                 .toList());
             case MetadataCommand.RegisterBroker register -> stored.setRegisterBroker(registerBroker(register));
             case MetadataCommand.UnfenceBroker unfence -> stored.setUnfenceBroker(unfenceBroker(unfence));
+            case MetadataCommand.ReportLogs report ->
+                stored.getReportLogsBuilder()
+                        .setBroker(brokerRef(report.broker()))
+                        .addAllLost(report.lost().stream()
+                                .map(MetadataCommandCodec::lostReplica)
+                                .toList());
             case MetadataCommand.FenceBrokers fence ->
                 stored.getFenceBrokersBuilder().addAllBrokers(storedRefs(fence.brokers()));
             case MetadataCommand.UndrainBroker undrain -> stored.setUndrainBroker(brokerRef(undrain.broker()));
@@ -168,6 +174,12 @@ public final class MetadataCommandCodec {
                 new MetadataCommand.UnfenceBroker(
                         brokerRef(stored.getUnfenceBroker().getBroker()),
                         stored.getUnfenceBroker().getLostList().stream()
+                                .map(MetadataCommandCodec::lostReplica)
+                                .toList());
+            case REPORT_LOGS ->
+                new MetadataCommand.ReportLogs(
+                        brokerRef(stored.getReportLogs().getBroker()),
+                        stored.getReportLogs().getLostList().stream()
                                 .map(MetadataCommandCodec::lostReplica)
                                 .toList());
             case FENCE_BROKERS ->

@@ -30,6 +30,8 @@ public enum Feature {
     STORE_MARKER(11),
     /** {@code cluster restore-files}. A broker whose files are marked as a copy raises the metadata version itself. */
     COPY_RESTORES(11),
+    /** A starting broker reports many logs under one registration. Below this version, each part takes two more. */
+    LOG_REPORTS(11),
     /** No new schema ids if a mirror leaves schemas behind. A restore of the metadata sets the pause at any version. */
     PAUSED_SCHEMA_IDS(11);
 

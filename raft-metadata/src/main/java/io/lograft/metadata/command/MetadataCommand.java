@@ -84,6 +84,21 @@ public sealed interface MetadataCommand {
     }
 
     /**
+     * Reports the lost replicas that do not fit into {@link UnfenceBroker}, ahead of that command. The broker stays
+     * fenced, so no partition relies on a replica that is not reported yet.
+     */
+    record ReportLogs(BrokerRef broker, List<LostReplica> lost) implements MetadataCommand {
+        public ReportLogs {
+            lost = List.copyOf(lost);
+        }
+
+        @Override
+        public int neededVersion() {
+            return Feature.LOG_REPORTS.version();
+        }
+    }
+
+    /**
      * Reports the state of a registered broker's log directories.
      *
      * @param failed the directories that are unusable until the broker restarts

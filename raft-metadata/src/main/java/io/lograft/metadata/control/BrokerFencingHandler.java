@@ -6,6 +6,7 @@ import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand.AnnounceKafkaAddresses;
 import io.lograft.metadata.command.MetadataCommand.DrainBroker;
 import io.lograft.metadata.command.MetadataCommand.FenceBrokers;
+import io.lograft.metadata.command.MetadataCommand.ReportLogs;
 import io.lograft.metadata.command.MetadataCommand.UnfenceBroker;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -94,11 +95,44 @@ final class BrokerFencingHandler {
                     List.of(), MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(0)));
         }
 
-        Map<PartitionId, LostReplica> lost = new TreeMap<>();
-        for (LostReplica replica : command.lost()) {
-            lost.put(replica.partition(), replica);
+        return reconcilePartitions(image, index, List.of(broker.withUnfenced()), byPartition(command.lost()), drafts);
+    }
+
+    /** Takes reports of a broker that stays fenced. Visits only their partitions. */
+    static MetadataCommandResult report(ClusterImage image, ReportLogs command, PartitionChangeBuilder.Factory drafts) {
+        Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
-        return reconcilePartitions(image, index, List.of(broker.withUnfenced()), lost, drafts);
+        BrokerImage broker = image.brokers().get(command.broker().id());
+        if (broker.lastUnfencedEpoch() == broker.epoch()) {
+            // This is a late repetition. The logs may have grown since, even if the broker is fenced again.
+            return MetadataCommandResult.refused(
+                    ErrorCode.INVALID_REQUEST, "broker " + broker.id() + " has been unfenced since this report");
+        }
+        LeaderAndIsrSelector choice = new LeaderAndIsrSelector(image);
+        List<MetadataRecord> records = new ArrayList<>();
+        byPartition(command.lost())
+                .forEach((id, lost) -> image.hostedPartition(id)
+                        .filter(partition -> partition.isReplica(broker.id()))
+                        .ifPresent(partition -> {
+                            PartitionChangeBuilder draft =
+                                    drafts.begin(image.hostedTopic(id.topic()).orElseThrow(), partition);
+                            takeReport(draft, broker, lost);
+                            moveIfGone(draft, broker);
+                            choice.reconcile(draft);
+                            PartitionImage after = draft.build();
+                            if (!after.equals(partition)) {
+                                records.add(after.toRecord(id.topic()));
+                            }
+                        }));
+        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+    }
+
+    private static Map<PartitionId, LostReplica> byPartition(List<LostReplica> replicas) {
+        Map<PartitionId, LostReplica> lost = new TreeMap<>();
+        replicas.forEach(replica -> lost.put(replica.partition(), replica));
+        return lost;
     }
 
     /** Records where Kafka clients reach the broker. */

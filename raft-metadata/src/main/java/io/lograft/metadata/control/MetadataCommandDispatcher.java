@@ -50,6 +50,7 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.RegisterBroker register ->
                 BrokerRegistrationHandler.decide(image, index, register, drafts);
             case MetadataCommand.UnfenceBroker unfence -> BrokerFencingHandler.unfence(image, index, unfence, drafts);
+            case MetadataCommand.ReportLogs report -> BrokerFencingHandler.report(image, report, drafts);
             case MetadataCommand.FenceBrokers fence -> BrokerFencingHandler.fence(image, index, fence, drafts);
             case MetadataCommand.UndrainBroker undrain ->
                 BrokerFencingHandler.undrain(image, index, undrain.broker(), drafts);

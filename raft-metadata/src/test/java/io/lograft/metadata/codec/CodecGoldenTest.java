@@ -291,6 +291,8 @@ final class CodecGoldenTest {
                 new MetadataCommand.DeleteTopic("orders", Optional.of(TOPIC)),
                 new MetadataCommand.AlterIsr(List.of(IsrProposalFixture.proposal(
                         PARTITION, REF, 4, 5, List.of(REF, new BrokerRef(new BrokerId(2), 301))))),
+                new MetadataCommand.ReportLogs(
+                        REF, List.of(LostReplica.withoutMissingLog(PARTITION, LostReplica.Cause.RESTART, 2, 70))),
                 new MetadataCommand.NameStoreMarker(
                         new MetadataRecord.StoreMarkerRecord("cluster/marker/a", "s3://bucket", new BrokerId(2))),
                 new MetadataCommand.AllocateProducerIds(REF, 1000),

@@ -219,6 +219,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.RestoreFromStorage restore -> true;
             case MetadataCommand.NameStoreMarker name -> true;
             case MetadataCommand.ReportDirectories report -> true;
+            case MetadataCommand.ReportLogs report -> true;
             case MetadataCommand.AssignDirectories assign -> true;
             case MetadataCommand.AllocateProducerIds allocate -> true;
             case MetadataCommand.ElectPreferredLeaders elect -> false;

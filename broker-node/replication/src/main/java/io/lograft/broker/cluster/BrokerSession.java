@@ -142,7 +142,7 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     /**
      * Requests to be unfenced under this broker epoch, now and whenever the running broker is fenced again.
      *
-     * @param lost replicas that may lack records; if they are too many for one command,
+     * @param lost replicas that may lack records; if they are too many for one command at metadata version 10,
      *     {@link BrokerSessionListener#registered} is called again for the rest
      */
     public void unfence(long epoch, List<LostReplica> lost) {
@@ -332,7 +332,21 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
                                 .orElseGet(() -> new BrokerSessionEvent.SeekFailed(seek.round()))));
             case BrokerSessionEffect.Schedule later -> loop.schedule(later.delayMs(), () -> driver.on(later.event()));
             case BrokerSessionEffect.ChangeIncarnation change -> incarnation = newIncarnation();
+            case BrokerSessionEffect.ReportLogs report -> reportLogs(report);
         }
+    }
+
+    private void reportLogs(BrokerSessionEffect.ReportLogs report) {
+        submit(new MetadataCommand.ReportLogs(new BrokerRef(config.broker(), report.brokerEpoch()), report.lost()))
+                .thenAccept(reply -> {
+                    if (reply.isOk()) {
+                        post(new BrokerSessionEvent.LogsReported(report.brokerEpoch(), report.lost()));
+                    } else {
+                        LOG.info("a report of broker {} on its logs has failed: {}", config.broker(), reply.message());
+                        post(new BrokerSessionEvent.UnfenceRefused(
+                                config.limits().heartbeatMs()));
+                    }
+                });
     }
 
     private ByteString newIncarnation() {

@@ -166,7 +166,7 @@ public final class LostReplicaFinder {
         return lost;
     }
 
-    /** A long list is reported in parts, which ends only because each part is then left out. */
+    /** At metadata version 10, a report in parts ends only because each part is then left out. */
     private static boolean isReported(BrokerId self, PartitionImage partition, LostReplica lost) {
         // An update keeps the directory and the epochs of an earlier report, so any will do here.
         ReplicaReport found = lost.from(new BrokerRef(self, 1), DirectoryId.UNASSIGNED, 0);

@@ -169,6 +169,9 @@ final class BrokerSessionTest {
                                     .isEmpty()));
             cluster.awaitLive(1, 2);
             assertThat(wronglyLed).isEmpty();
+            assertThat(broker.events)
+                    .as("one registration serves all parts")
+                    .containsExactly("registered", "disconnected", "registered");
             assertThat(voter.image().broker(self).orElseThrow().directories().offlineIds())
                     .isEmpty();
             assertThat(broker.fatal).isEmpty();

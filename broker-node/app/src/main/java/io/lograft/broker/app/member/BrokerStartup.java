@@ -27,11 +27,13 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,7 @@ final class BrokerStartup implements MetadataImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
 
     private static final long RETRY_MS = 1_000;
+    private static final int WARNINGS_MAX = 100;
 
     private final BrokerId self;
     private final BrokerSession session;
@@ -217,29 +220,42 @@ final class BrokerStartup implements MetadataImageListener {
                 .thenRun(() -> {
                     ClusterImage image = session.image();
                     List<LostReplica> lost = hosts.losses(image, self, result);
-                    int lostCount = 0;
-                    for (LostReplica replica : lost) {
-                        replica.foundIn()
-                                .ifPresent(directory -> LOG.warn(
-                                        "{}: its log is in {}, so that becomes its log directory",
-                                        image.nameOf(replica.partition()),
-                                        hosts.pathOf(directory)));
-                        Optional<String> reason = reason(replica);
-                        if (reason.isPresent()) {
-                            lostCount++;
-                            LOG.warn(
-                                    "{}: this broker's replica may be incomplete: {}",
-                                    image.nameOf(replica.partition()),
-                                    reason.get());
-                        }
-                    }
+                    List<LostReplica> moved = lost.stream()
+                            .filter(replica -> replica.foundIn().isPresent())
+                            .toList();
+                    warnOfFirst(
+                            image,
+                            moved,
+                            replica -> "its log is in "
+                                    + hosts.pathOf(replica.foundIn().orElseThrow())
+                                    + ", so that becomes its log directory");
+                    // A damaged log needs more attention than the many that may lack an end.
+                    List<LostReplica> incomplete = lost.stream()
+                            .filter(replica -> reason(replica).isPresent())
+                            .sorted(Comparator.comparing(LostReplica::cause))
+                            .toList();
+                    warnOfFirst(
+                            image,
+                            incomplete,
+                            replica -> "this broker's replica may be incomplete: "
+                                    + reason(replica).orElseThrow());
                     LOG.info(
                             "asking to be unfenced under epoch {}, and reporting the logs of {}, of which {} may be incomplete",
                             epoch,
                             Amount.of(lost.size(), "replica"),
-                            lostCount);
+                            incomplete.size());
                     session.unfence(epoch, lost);
                 });
+    }
+
+    private static void warnOfFirst(
+            ClusterImage image, List<LostReplica> replicas, Function<LostReplica, String> text) {
+        replicas.stream()
+                .limit(WARNINGS_MAX)
+                .forEach(replica -> LOG.warn("{}: {}", image.nameOf(replica.partition()), text.apply(replica)));
+        if (replicas.size() > WARNINGS_MAX) {
+            LOG.warn("such warnings are left out for {}", Amount.of(replicas.size() - WARNINGS_MAX, "more replica"));
+        }
     }
 
     private static Optional<String> reason(LostReplica replica) {

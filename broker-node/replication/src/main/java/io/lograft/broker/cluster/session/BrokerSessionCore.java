@@ -1,6 +1,6 @@
 package io.lograft.broker.cluster.session;
 
-import io.lograft.broker.invariant.Check;
+import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -26,9 +26,10 @@ import java.util.List;
  * <p>While ACTIVE and not shutting down, the broker requests unfencing whenever the metadata shows it fenced. That
  * request lists the broker's lost replicas, which may lack records that they once had.
  *
- * <p>A list that is too long for one request is sent in parts, each under a temporary registration that names no log
- * directory. The broker's replicas then count as offline, so no partition relies on a lost replica that is not reported
- * yet. After a crash between two parts, the restarted broker finds the remaining lost replicas again.
+ * <p>A list that is too long for one request is reported in parts while the broker stays fenced, so no partition relies
+ * on a lost replica that is not reported yet. After a crash between two parts, the restarted broker finds the remaining
+ * lost replicas again. Without {@link Feature#LOG_REPORTS}, each part unfences a temporary registration that names no
+ * log directory, under which the broker's replicas count as offline.
  *
  * <p>Owned by: metadata loop.
  */
@@ -94,6 +95,7 @@ public final class BrokerSessionCore {
             case BrokerSessionEvent.StreamFailed failed -> streamFailed(failed, effects);
             case BrokerSessionEvent.HeartbeatDue due -> heartbeat(nowMs, effects);
             case BrokerSessionEvent.UnfenceWanted wanted -> unfenceWanted(wanted, effects);
+            case BrokerSessionEvent.LogsReported reported -> logsReported(reported);
             case BrokerSessionEvent.UnfenceRefused refused ->
                 effects.add(new BrokerSessionEffect.Schedule(
                         Math.max(BACKOFF_MIN_MS, refused.retryAfterMs()), new BrokerSessionEvent.UnfenceDue()));
@@ -205,7 +207,7 @@ public final class BrokerSessionCore {
         if (isLeaving() || wanted.brokerEpoch() != brokerEpoch) {
             return;
         }
-        if (wanted.lost().size() <= lostMax) {
+        if (wanted.lost().size() <= lostMax || image.supports(Feature.LOG_REPORTS)) {
             goal = Goal.TAKE_PART;
             unreported = wanted.lost();
             isRequestSent = false;
@@ -220,6 +222,20 @@ public final class BrokerSessionCore {
                             + lostMax,
                     effects);
         }
+    }
+
+    /** A part may be confirmed twice, because a new stream repeats it. */
+    private void logsReported(BrokerSessionEvent.LogsReported reported) {
+        if (goal == Goal.TAKE_PART
+                && reported.brokerEpoch() == brokerEpoch
+                && reported.lost().equals(nextPart())) {
+            unreported = unreported.subList(reported.lost().size(), unreported.size());
+            isRequestSent = false;
+        }
+    }
+
+    private List<LostReplica> nextPart() {
+        return unreported.subList(0, Math.min(lostMax, unreported.size()));
     }
 
     /**
@@ -259,8 +275,11 @@ public final class BrokerSessionCore {
 
     private void unfence(BrokerImage own, List<BrokerSessionEffect> effects) {
         if (!own.isLive()) {
-            Check.atMost(unreported.size(), lostMax, "one command reports too many lost replicas");
-            sendOnce(new BrokerSessionEffect.SendUnfence(unreported), effects);
+            sendOnce(
+                    unreported.size() > lostMax
+                            ? new BrokerSessionEffect.ReportLogs(brokerEpoch, nextPart())
+                            : new BrokerSessionEffect.SendUnfence(unreported),
+                    effects);
         } else if (goal == Goal.REPORT_PART_OF_LOSSES) {
             registerAgain(Goal.PREPARE, "some lost replicas were reported", effects);
         } else {

@@ -20,6 +20,9 @@ public sealed interface BrokerSessionEffect {
     /** Deliver the event later. */
     record Schedule(long delayMs, BrokerSessionEvent event) implements BrokerSessionEffect {}
 
+    /** Submit these reports ahead of the request to be unfenced, and deliver the outcome as an event. */
+    record ReportLogs(long brokerEpoch, List<LostReplica> lost) implements BrokerSessionEffect {}
+
     /** Take a new random process id, so that the next registration is a new one. */
     record ChangeIncarnation() implements BrokerSessionEffect {}
 

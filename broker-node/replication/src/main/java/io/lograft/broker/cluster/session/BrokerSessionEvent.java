@@ -41,6 +41,9 @@ public sealed interface BrokerSessionEvent {
     /** The broker is ready to be unfenced under this epoch, but these replicas may lack records. */
     record UnfenceWanted(long brokerEpoch, List<LostReplica> lost) implements BrokerSessionEvent {}
 
+    /** The metadata has the reports of a {@link BrokerSessionEffect.ReportLogs}. */
+    record LogsReported(long brokerEpoch, List<LostReplica> lost) implements BrokerSessionEvent {}
+
     /** The controller keeps the broker fenced for now. */
     record UnfenceRefused(long retryAfterMs) implements BrokerSessionEvent {}
 

@@ -26,16 +26,20 @@ final class BrokerSessionCoreTest {
     private static final BrokerId SELF = new BrokerId(1);
     private static final BrokerSessionEvent.ControllerFound CONTROLLER =
             new BrokerSessionEvent.ControllerFound(SELF, "host", 1);
-    private static final List<LostReplica> LOST = IntStream.range(0, 3)
-            .mapToObj(partition -> LostReplica.withoutMissingLog(
-                    new PartitionId(new TopicId(1, 1), partition), LostReplica.Cause.DISK, -1, 0))
-            .toList();
+    private static final List<LostReplica> LOST = lost(3);
     private static final List<LostReplica> FITTING = LOST.subList(0, 2);
 
     private final BrokerSessionCore core = new BrokerSessionCore(SELF, 3_000, FITTING.size());
     private ClusterImage image = ClusterImage.empty();
     private long epoch;
     private long nowMs;
+
+    private static List<LostReplica> lost(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(partition -> LostReplica.withoutMissingLog(
+                        new PartitionId(new TopicId(1, 1), partition), LostReplica.Cause.DISK, -1, 0))
+                .toList();
+    }
 
     @BeforeEach
     void registerOnce() {
@@ -67,7 +71,29 @@ final class BrokerSessionCoreTest {
     }
 
     @Test
-    void tooManyLossesAreReportedUnderARegistrationWithoutDirectories() {
+    void manyLossesAreReportedInPartsUnderOneRegistration() {
+        List<LostReplica> many = lost(5);
+        BrokerSessionEffect first = new BrokerSessionEffect.ReportLogs(epoch, many.subList(0, 2));
+        assertThat(on(new BrokerSessionEvent.UnfenceWanted(epoch, many))).containsExactly(first);
+        assertThat(on(new BrokerSessionEvent.UnfenceDue()))
+                .as("after a failure")
+                .containsExactly(first);
+        assertThat(on(new BrokerSessionEvent.LogsReported(epoch - 1, many.subList(0, 2))))
+                .isEmpty();
+        assertThat(on(new BrokerSessionEvent.LogsReported(epoch, many.subList(0, 2))))
+                .containsExactly(new BrokerSessionEffect.ReportLogs(epoch, many.subList(2, 4)));
+        assertThat(on(new BrokerSessionEvent.LogsReported(epoch, many.subList(0, 2))))
+                .as("a repetition")
+                .isEmpty();
+        assertThat(on(new BrokerSessionEvent.LogsReported(epoch, many.subList(2, 4))))
+                .containsExactly(new BrokerSessionEffect.SendUnfence(many.subList(4, 5)));
+        assertThat(letIn()).isEmpty();
+    }
+
+    @Test
+    void atVersion10TooManyLossesAreReportedUnderARegistrationWithoutDirectories() {
+        image = image.apply(image.index() + 1, List.of(Founding.record("cluster", 10)));
+        on(new BrokerSessionEvent.ImageChanged(image));
         on(new BrokerSessionEvent.UnfenceWanted(epoch, LOST));
         assertThat(on(CONTROLLER)).containsExactly(new BrokerSessionEffect.Register(CONTROLLER, 0, false));
         assertThat(acceptRegistration()).containsExactly(new BrokerSessionEffect.SendUnfence(FITTING));
