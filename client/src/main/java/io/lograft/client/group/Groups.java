@@ -26,6 +26,7 @@ import io.lograft.proto.v1.ListGroupsResponse;
 import io.lograft.proto.v1.TopicPartitions;
 import io.lograft.wire.WireBytes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +100,10 @@ public final class Groups {
     /** Computes the lag of groups asynchronously. See {@link #lags}. */
     public CompletableFuture<Map<String, OptionalLong>> lagsAsync(Collection<String> groupIds) {
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
-        return inWaves(groupIds, groupId -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null))
+        return inWaves(
+                        groupIds,
+                        groupId -> committedAsync(CoordinatorClient.ofGroup(session, groupId), groupId, offsetsMs)
+                                .exceptionally(unknown -> null))
                 .thenCompose(committed -> {
                     Map<TopicPartition, ListOffsetsClient.Spec> starts = new HashMap<>();
                     Map<TopicPartition, ListOffsetsClient.Spec> ends = new HashMap<>();
@@ -151,10 +155,13 @@ public final class Groups {
             Collection<String> groupIds, Function<String, CompletableFuture<T>> question) {
         Map<String, CompletableFuture<T>> responses = new TreeMap<>();
         CompletableFuture<?> before = CompletableFuture.completedFuture(null);
+        List<CompletableFuture<T>> wave = new ArrayList<>();
         for (String groupId : groupIds) {
-            responses.put(groupId, before.thenCompose(done -> question.apply(groupId)));
-            if (responses.size() % GROUPS_AT_A_TIME == 0) {
-                before = CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new));
+            wave.add(before.thenCompose(done -> question.apply(groupId)));
+            responses.put(groupId, wave.getLast());
+            if (wave.size() == GROUPS_AT_A_TIME) {
+                before = CompletableFuture.allOf(wave.toArray(CompletableFuture[]::new));
+                wave.clear();
             }
         }
         return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
@@ -176,10 +183,11 @@ public final class Groups {
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
                 response -> GroupAdminProtoConverter.firstFailure(response.getGroupsList()));
-        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = CoordinatorClient.ofGroup(session, groupId)
+        CoordinatorClient coordinator = CoordinatorClient.ofGroup(session, groupId);
+        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = coordinator
                 .callAsAdmin(rpc, timeoutMs)
                 .thenApply(reply -> responseOf(reply).getGroups(0));
-        CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
+        CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(coordinator, groupId, timeoutMs);
         CompletableFuture<ClientMetadataSnapshot> view = view();
         return CompletableFuture.allOf(described, committed, view)
                 .thenCompose(all -> measured(
@@ -206,15 +214,16 @@ public final class Groups {
 
     /** Fetches a group's committed offsets asynchronously. See {@link #committed}. */
     public CompletableFuture<Map<TopicPartition, Long>> committedAsync(String groupId) {
-        return committedAsync(groupId, timeoutMs);
+        return committedAsync(CoordinatorClient.ofGroup(session, groupId), groupId, timeoutMs);
     }
 
-    private CompletableFuture<Map<TopicPartition, Long>> committedAsync(String groupId, long withinMs) {
+    private CompletableFuture<Map<TopicPartition, Long>> committedAsync(
+            CoordinatorClient coordinator, String groupId, long withinMs) {
         ClientRpcSender.Request<FetchOffsetsRequest, FetchOffsetsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getFetchOffsetsMethod(),
                 FetchOffsetsRequest.newBuilder().setGroupId(groupId).build(),
                 response -> null);
-        return CoordinatorClient.ofGroup(session, groupId)
+        return coordinator
                 .callAsAdmin(rpc, withinMs)
                 .thenApply(Groups::responseOf)
                 .thenCombine(view(), GroupAdminProtoConverter::committed);

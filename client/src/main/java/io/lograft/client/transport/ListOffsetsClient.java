@@ -17,6 +17,7 @@ import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,8 +27,10 @@ import java.util.concurrent.CompletableFuture;
 public final class ListOffsetsClient {
     private final ClientRpcSender calls;
     private final ClientMetadataUpdater metadata;
+    private final OffsetQueryBatcher batcher;
 
-    ListOffsetsClient(ClientRpcSender calls, ClientMetadataUpdater metadata) {
+    ListOffsetsClient(ClientRpcSender calls, ClientMetadataUpdater metadata, OffsetQueryBatcher batcher) {
+        this.batcher = batcher;
         this.calls = calls;
         this.metadata = metadata;
     }
@@ -68,12 +71,20 @@ public final class ListOffsetsClient {
     /** Returns results for all partitions, or else a failure. */
     public CompletableFuture<ClientRpcSender.Reply<Map<TopicPartition, Result>>> lookUpAll(
             Map<TopicPartition, Spec> specs, long timeoutMs) {
-        return calls.leadersOfAll(specs.keySet(), forLeaders(specs), ClientRetryPolicy.OFFSETS, timeoutMs);
+        return calls.leadersOfAll(
+                specs.keySet(), forLeaders(specs, Optional.empty()), ClientRetryPolicy.OFFSETS, timeoutMs);
     }
 
-    /** Returns a result or a failure for each partition, so that a missing leader or topic does not fail the others. */
+    /**
+     * Returns a result or a failure for each partition, so that a missing leader or topic does not fail the others.
+     * Concurrent calls share their requests.
+     */
     public CompletableFuture<Results> lookUpEach(Map<TopicPartition, Spec> specs, long timeoutMs) {
-        return calls.leadersOfEach(specs.keySet(), forLeaders(specs), ClientRetryPolicy.OFFSETS_IF_PRESENT, timeoutMs)
+        return calls.leadersOfEach(
+                        specs.keySet(),
+                        forLeaders(specs, Optional.of(batcher)),
+                        ClientRetryPolicy.OFFSETS_IF_PRESENT,
+                        timeoutMs)
                 .thenApply(replies -> {
                     Results responses = new Results(new HashMap<>(), new HashMap<>());
                     replies.forEach((partition, reply) -> {
@@ -110,7 +121,8 @@ public final class ListOffsetsClient {
     }
 
     private PartitionLeaderRpc<ListOffsetsRequest, ListOffsetsResponse, Result> forLeaders(
-            Map<TopicPartition, Spec> specs) {
+            Map<TopicPartition, Spec> specs,
+            Optional<PartitionLeaderRpc.Batcher<ListOffsetsRequest, ListOffsetsResponse>> sharedBy) {
         Map<TopicPartition, Spec> fixed = Map.copyOf(specs);
         return new PartitionLeaderRpc<>(
                 MetadataServiceGrpc.getListOffsetsMethod(),
@@ -119,7 +131,8 @@ public final class ListOffsetsClient {
                     requested.forEach(partition -> request.addQueries(query(view, partition, fixed.get(partition))));
                     return request.build();
                 },
-                response -> response.getAnswersList().stream().map(this::take).toList());
+                response -> response.getAnswersList().stream().map(this::take).toList(),
+                sharedBy);
     }
 
     private static OffsetQuery query(ClientMetadataSnapshot view, TopicPartition partition, Spec spec) {

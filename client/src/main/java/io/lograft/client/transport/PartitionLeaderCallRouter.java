@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Splits one SDK call into a request for each partition leader. A retry includes only the partitions that failed. Owned
@@ -21,7 +22,7 @@ import java.util.Set;
  */
 final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<TopicPartition, A>> {
     /** Brokers take no more in one request. */
-    private static final int PARTITIONS_MAX = 10_000;
+    static final int PARTITIONS_MAX = 10_000;
 
     private static final Failure LEFT_OUT =
             new Failure(ErrorCode.INTERNAL, "the broker's response leaves out a partition");
@@ -104,7 +105,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
             List<TopicPartition> requested) {
         pending++;
         Q request = rpc.request().apply(view, requested);
-        ClientRpcSender.unary(connections.channelTo(leader), rpc.method(), request, retries.timeoutMs(), reply -> {
+        Consumer<ClientRpcSender.Reply<R>> done = reply -> {
             List<ClientRpcSender.Reply<A>> parts =
                     reply.failure() == null ? rpc.replies().apply(reply.response()) : List.of();
             Failure whole = reply.failure() == null ? LEFT_OUT : reply.failure();
@@ -118,7 +119,12 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
                                 : ClientRpcSender.Reply.failed(cause(retries.rule(), partition, whole)));
             }
             oneEnded(retries);
-        });
+        };
+        if (rpc.batcher().isPresent() && retries.count() == 1) {
+            rpc.batcher().get().send(leader, request, retries.timeoutMs(), done);
+        } else {
+            ClientRpcSender.unary(connections.channelTo(leader), rpc.method(), request, retries.timeoutMs(), done);
+        }
     }
 
     /** An attempt that had all the time keeps its time-out, because a change that timed out may have been made. */

@@ -45,7 +45,7 @@ public final class Session implements AutoCloseable {
         connections = new ClientConnectionPool(loop, bootstrap, security);
         metadata = new ClientMetadataUpdater(loop, connections);
         calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
-        offsets = new ListOffsetsClient(calls, metadata);
+        offsets = new ListOffsetsClient(calls, metadata, new OffsetQueryBatcher(loop, connections));
         transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 
@@ -58,7 +58,7 @@ public final class Session implements AutoCloseable {
         connections = new ClientConnectionPool(shared.connections, headers);
         metadata = shared.metadata;
         calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
-        offsets = new ListOffsetsClient(calls, metadata);
+        offsets = new ListOffsetsClient(calls, metadata, new OffsetQueryBatcher(loop, connections));
         transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 

@@ -1,9 +1,11 @@
 package io.lograft.client.fake;
 
+import io.grpc.Attributes;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -87,6 +89,13 @@ final class FakeBroker {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), atPort))
                 .directExecutor()
+                .addTransportFilter(new ServerTransportFilter() {
+                    @Override
+                    public Attributes transportReady(Attributes transport) {
+                        cluster.connections.incrementAndGet();
+                        return transport;
+                    }
+                })
                 .maxInboundMessageSize(32 << 20);
         for (ServerServiceDefinition service : services) {
             builder.addService(service);
@@ -176,6 +185,7 @@ final class FakeBroker {
 
         @Override
         public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> out) {
+            cluster.listTopicsRequests.incrementAndGet();
             ListTopicsResponse.Builder answer = ListTopicsResponse.newBuilder();
             synchronized (cluster) {
                 cluster.topics.forEach((name, topic) -> answer.addTopics(TopicSummary.newBuilder()
@@ -190,6 +200,7 @@ final class FakeBroker {
 
         @Override
         public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> out) {
+            cluster.describeTopicsRequests.incrementAndGet();
             DescribeTopicsResponse.Builder answer = DescribeTopicsResponse.newBuilder();
             for (String name : request.getNamesList()) {
                 synchronized (cluster) {
@@ -223,6 +234,7 @@ final class FakeBroker {
 
         @Override
         public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> out) {
+            cluster.listOffsetsRequests.incrementAndGet();
             ListOffsetsResponse.Builder answer = ListOffsetsResponse.newBuilder();
             boolean isOpen = cluster.requestsBeforeLogsOpen.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
             synchronized (cluster) {

@@ -51,6 +51,12 @@ public final class FakeCluster implements AutoCloseable {
     /** The messages with batches that have arrived at any broker. */
     public final AtomicInteger produceRequests = new AtomicInteger();
 
+    // What the brokers have received, all together.
+    public final AtomicInteger connections = new AtomicInteger();
+    public final AtomicInteger listTopicsRequests = new AtomicInteger();
+    public final AtomicInteger describeTopicsRequests = new AtomicInteger();
+    public final AtomicInteger listOffsetsRequests = new AtomicInteger();
+
     long index = 1;
     long nextProducerId = 1000;
     /** Whether voter 2 stands still. */

@@ -33,6 +33,10 @@ public final class CoordinatorClient {
     private final Session session;
     private final ObjLongConsumer<Consumer<ClientRpcSender.Reply<Integer>>> lookUp;
     private final List<Consumer<Failure>> waiting = new ArrayList<>();
+
+    /** The attempts of admin requests that wait for one look-up. */
+    private final List<Consumer<ClientRpcSender.Reply<Integer>>> waitingAdmins = new ArrayList<>();
+
     private int brokerId = UNKNOWN;
 
     private <Q, R> CoordinatorClient(
@@ -145,6 +149,19 @@ public final class CoordinatorClient {
         asking.forEach(one -> one.accept(reply.failure()));
     }
 
+    private void lookUpTogether(Consumer<ClientRpcSender.Reply<Integer>> done, long timeoutMs) {
+        waitingAdmins.add(done);
+        if (waitingAdmins.size() == 1) {
+            lookUp.accept(
+                    found -> {
+                        List<Consumer<ClientRpcSender.Reply<Integer>>> asking = List.copyOf(waitingAdmins);
+                        waitingAdmins.clear();
+                        asking.forEach(one -> one.accept(found));
+                    },
+                    timeoutMs);
+        }
+    }
+
     /** Looks up the coordinator before each attempt, because an error inside a response may mean that it has moved. */
     private final class AdminRouter<Q, R> implements ClientCallRouter<R> {
         private final ClientRpcSender.Request<Q, R> rpc;
@@ -156,7 +173,7 @@ public final class CoordinatorClient {
 
         @Override
         public void attempt(ClientCallRetryLoop<R> retries) {
-            lookUp.accept(
+            lookUpTogether(
                     found -> {
                         if (found.failure() == null) {
                             askAt(found.response(), retries);
