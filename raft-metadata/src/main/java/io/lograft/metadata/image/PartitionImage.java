@@ -97,6 +97,9 @@ public record PartitionImage(
 
     /** Returns the doubtful replicas outside the ISR, in assignment order. */
     public List<BrokerId> doubtful() {
+        if (reports.isEmpty()) {
+            return List.of();
+        }
         return replicaIds().stream()
                 .filter(broker -> isDoubtful(broker) && !isr.contains(broker))
                 .toList();

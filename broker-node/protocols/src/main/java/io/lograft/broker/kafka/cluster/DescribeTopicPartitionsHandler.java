@@ -115,13 +115,11 @@ public final class DescribeTopicPartitionsHandler implements KafkaRequestHandler
                     .setErrorCode((isLed ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE).code())
                     .setLeaderId(isLed ? partition.leader() : -1)
                     .setLeaderEpoch(partition.leaderEpoch())
-                    .setReplicaNodes(MetadataHandler.numbers(partition.replicaIds()))
+                    .setReplicaNodes(MetadataHandler.replicas(partition))
                     .setIsrNodes(MetadataHandler.numbers(partition.isr()))
                     .setEligibleLeaderReplicas(MetadataHandler.numbers(partition.eligible()))
                     .setLastKnownElr(MetadataHandler.numbers(partition.doubtful()))
-                    .setOfflineReplicas(MetadataHandler.numbers(partition.replicaIds().stream()
-                            .filter(broker -> !reachable.contains(broker))
-                            .toList()));
+                    .setOfflineReplicas(MetadataHandler.offline(partition, reachable));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -141,16 +142,38 @@ public final class MetadataHandler implements KafkaRequestHandler {
                     .setErrorCode((isLed ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE).code())
                     .setLeaderId(isLed ? partition.leader() : -1)
                     .setLeaderEpoch(partition.leaderEpoch())
-                    .setReplicaNodes(numbers(partition.replicaIds()))
+                    .setReplicaNodes(replicas(partition))
                     .setIsrNodes(numbers(partition.isr()))
-                    .setOfflineReplicas(numbers(partition.replicaIds().stream()
-                            .filter(broker -> !reachable.contains(broker))
-                            .toList())));
+                    .setOfflineReplicas(offline(partition, reachable)));
         }
         return described.setPartitions(partitions);
     }
 
+    // These run for each partition of the cluster, where streams would cost more than all the rest.
+
+    static List<Integer> replicas(PartitionImage partition) {
+        List<Integer> numbers = new ArrayList<>(partition.replicas().size());
+        for (ReplicaAssignment replica : partition.replicas()) {
+            numbers.add(replica.broker().value());
+        }
+        return numbers;
+    }
+
+    static List<Integer> offline(PartitionImage partition, Set<BrokerId> reachable) {
+        List<Integer> numbers = new ArrayList<>(0);
+        for (ReplicaAssignment replica : partition.replicas()) {
+            if (!reachable.contains(replica.broker())) {
+                numbers.add(replica.broker().value());
+            }
+        }
+        return numbers;
+    }
+
     static List<Integer> numbers(List<BrokerId> brokers) {
-        return brokers.stream().map(BrokerId::value).toList();
+        List<Integer> numbers = new ArrayList<>(brokers.size());
+        for (BrokerId broker : brokers) {
+            numbers.add(broker.value());
+        }
+        return numbers;
     }
 }

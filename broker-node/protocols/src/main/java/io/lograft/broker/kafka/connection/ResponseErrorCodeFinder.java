@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -78,10 +79,7 @@ final class ResponseErrorCodeFinder {
 
     private static short ofItems(Collection<?> items) {
         for (Object item : items) {
-            if (!(item instanceof Message part)) {
-                return 0;
-            }
-            short code = ofAny(part);
+            short code = ofAny((Message) item);
             if (code != 0) {
                 return code;
             }
@@ -102,9 +100,13 @@ final class ResponseErrorCodeFinder {
                 && (method.getName().equals("errorCode") || method.getName().endsWith("ErrorCode"));
     }
 
-    /** The accessor of unknown fields would create its list. */
+    /** Lists of numbers, and that of unknown fields, hold no error code, so they are never read. */
     private static boolean isList(Method method) {
-        return Collection.class.isAssignableFrom(method.getReturnType())
-                && !method.getName().equals("unknownTaggedFields");
+        if (method.getGenericReturnType() instanceof ParameterizedType list) {
+            return Collection.class.isAssignableFrom(method.getReturnType())
+                    && list.getActualTypeArguments()[0] instanceof Class<?> item
+                    && Message.class.isAssignableFrom(item);
+        }
+        return Collection.class.isAssignableFrom(method.getReturnType());
     }
 }
