@@ -3,7 +3,6 @@ package io.lograft.cli;
 import io.lograft.cli.apply.ApplyCommand;
 import io.lograft.cli.apply.ExportCommand;
 import io.lograft.cli.table.IcebergJobRunner;
-import io.lograft.client.Credentials;
 import io.lograft.options.Extensions;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -29,28 +28,13 @@ public final class Main {
         return RootCommand.run(catalog(), args, environment, CommandOutputStream.to(out), err);
     }
 
-    /**
-     * Runs one command line on behalf of one of Kafka's tools, and returns its exit status.
-     *
-     * @param credentials override those of a security directory
-     */
-    public static int run(
-            String[] args,
-            Map<String, String> environment,
-            Credentials credentials,
-            KafkaToolOutputFormat tool,
-            CommandOutputStream out,
-            PrintStream err) {
-        return RootCommand.runNested(catalog(), args, environment, credentials, tool, out, err)
-                .status();
-    }
-
     /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
     static CommandSpec parse(String... args) {
         return RootCommand.parse(catalog(), args);
     }
 
-    static CommandCatalog catalog() {
+    /** Returns all commands. */
+    public static CommandCatalog catalog() {
         return catalog(Extensions.all());
     }
 

@@ -141,8 +141,7 @@ class MainTest {
     @Test
     void anEmptyVariableIsNone() {
         for (String empty : new String[] {"", " "}) {
-            assertThat(new RootCommand(
-                                    CommandCatalog.of(List.of()), Map.of("LOGRAFT_BOOTSTRAP", empty), null, null, null)
+            assertThat(new RootCommand(CommandCatalog.of(List.of()), Map.of("LOGRAFT_BOOTSTRAP", empty))
                             .context()
                             .bootstrap())
                     .isEqualTo("localhost:7400");

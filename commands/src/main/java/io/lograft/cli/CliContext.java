@@ -11,10 +11,14 @@ import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -24,6 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param catalog the commands and options of this command line
  * @param connection selects the cluster
  * @param credentialsOverride credentials that override those in {@link #security}
+ * @param sharedCluster the connection of the tool that runs this command, which that tool closes
  * @param format the output format
  * @param tool overrides the format when the command runs as one of Kafka's tools
  * @param out for results
@@ -35,6 +40,7 @@ public record CliContext(
         CommandCatalog catalog,
         CliConnectionResolver connection,
         Optional<Credentials> credentialsOverride,
+        Optional<Supplier<Lograft>> sharedCluster,
         OutputFormat format,
         KafkaToolOutputFormat tool,
         CommandOutputStream out,
@@ -126,8 +132,17 @@ public record CliContext(
 
     /** Fails at once if no broker responds or the topic does not exist, instead of waiting for either. */
     public void checkTopic(Lograft cluster, String topic) {
-        if (cluster.admin().listTopics().stream()
-                .noneMatch(listed -> listed.name().equals(topic))) {
+        checkTopics(cluster, List.of(topic));
+    }
+
+    /** Fails at once if no broker responds or one of these topics does not exist. */
+    public void checkTopics(Lograft cluster, Collection<String> topics) {
+        if (topics.isEmpty()) {
+            return;
+        }
+        Set<String> unlisted = new LinkedHashSet<>(topics);
+        cluster.admin().listTopics().forEach(listed -> unlisted.remove(listed.name()));
+        for (String topic : unlisted) {
             try {
                 // The list omits topics that the user may not see. Describing the topic distinguishes that from a
                 // missing topic.

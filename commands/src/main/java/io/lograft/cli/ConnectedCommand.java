@@ -20,10 +20,14 @@ public abstract class ConnectedCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException, IOException {
         CliContext context = CliContext.of(spec);
-        try (Lograft cluster = context.connect()) {
-            context.print(run(context, cluster));
-            return RootCommand.DONE;
+        if (context.sharedCluster().isPresent()) {
+            context.print(run(context, context.sharedCluster().get().get()));
+        } else {
+            try (Lograft cluster = context.connect()) {
+                context.print(run(context, cluster));
+            }
         }
+        return RootCommand.DONE;
     }
 
     /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */

@@ -5,6 +5,7 @@ import io.lograft.cli.profile.CliConnectionNoticePrinter;
 import io.lograft.cli.profile.ConnectionProfileStore;
 import io.lograft.client.Acks;
 import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.model.Failure;
 import java.io.File;
@@ -88,25 +89,34 @@ public final class RootCommand implements Callable<Integer> {
 
     private final CommandCatalog catalog;
     private final Map<String, String> environment;
-    private final CommandOutputStream out;
-    private final PrintStream err;
-    private final GracefulExit end;
+    private final Optional<Credentials> credentials;
+    private final Optional<Supplier<Lograft>> sharedCluster;
     private final CliConnectionNoticePrinter notes = new CliConnectionNoticePrinter();
-    private Optional<Credentials> credentials = Optional.empty();
-    private KafkaToolOutputFormat tool = KafkaToolOutputFormat.NONE;
+
+    /** The parser of the last command line; null before the first. */
+    private CommandLine parser;
+
+    // These belong to the command line that is running.
+    private KafkaToolOutputFormat tool;
+    private CommandOutputStream out;
+    private PrintStream err;
+    private GracefulExit end;
     private Optional<CliFailure> printedFailure = Optional.empty();
 
+    RootCommand(CommandCatalog catalog, Map<String, String> environment) {
+        this(catalog, environment, Optional.empty(), Optional.empty());
+    }
+
+    /** Creates the root for {@link NestedCommands}. */
     RootCommand(
             CommandCatalog catalog,
             Map<String, String> environment,
-            CommandOutputStream out,
-            PrintStream err,
-            GracefulExit end) {
+            Optional<Credentials> credentials,
+            Optional<Supplier<Lograft>> sharedCluster) {
         this.catalog = catalog;
         this.environment = environment;
-        this.out = out;
-        this.err = err;
-        this.end = end;
+        this.credentials = credentials;
+        this.sharedCluster = sharedCluster;
     }
 
     /** Runs the command line and exits the JVM. */
@@ -115,35 +125,11 @@ public final class RootCommand implements Callable<Integer> {
         GracefulExit.replaceWaitOfSdk();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         KafkaOptsVariable.applyToCommand(System.getenv());
-        int status;
-        try (GracefulExit end = new GracefulExit()) {
-            RootCommand main = new RootCommand(
-                    catalog, System.getenv(), CommandOutputStream.standard(), new EscapingPrintStream(err), end);
-            status = main.execute(args);
-        }
-        System.exit(status);
+        System.exit(run(catalog, args, System.getenv(), CommandOutputStream.standard(), err));
     }
 
     /** How a command line ended: its exit status, and the failure that it printed, if any. */
     public record Exit(int status, Optional<CliFailure> failure) {}
-
-    /** Runs a command line on behalf of another command, which needs to know why it failed. */
-    public static Exit runNested(
-            CommandCatalog catalog,
-            String[] args,
-            Map<String, String> environment,
-            Credentials credentials,
-            KafkaToolOutputFormat tool,
-            CommandOutputStream out,
-            PrintStream err) {
-        try (GracefulExit end = new GracefulExit()) {
-            RootCommand main = new RootCommand(catalog, environment, out, new EscapingPrintStream(err), end);
-            main.credentials = Optional.of(credentials);
-            main.tool = tool;
-            int status = main.execute(args);
-            return new Exit(status, main.printedFailure);
-        }
-    }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
     public static int run(
@@ -153,11 +139,24 @@ public final class RootCommand implements Callable<Integer> {
             CommandOutputStream out,
             PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            return new RootCommand(catalog, environment, out, new EscapingPrintStream(err), end).execute(args);
+            return new RootCommand(catalog, environment)
+                    .execute(args, KafkaToolOutputFormat.NONE, out, err, end)
+                    .status();
         }
     }
 
-    private int execute(String[] args) {
+    /** Runs one command line. Another may follow once it has ended. */
+    Exit execute(
+            String[] args,
+            KafkaToolOutputFormat ofTool,
+            CommandOutputStream output,
+            PrintStream errors,
+            GracefulExit exit) {
+        tool = ofTool;
+        out = output;
+        err = new EscapingPrintStream(errors);
+        end = exit;
+        printedFailure = Optional.empty();
         CommandLine commandLine = commandLine(args);
         commandLine.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
@@ -171,21 +170,32 @@ public final class RootCommand implements Callable<Integer> {
             status = status == DONE ? onFailure(e) : status;
         }
         err.flush();
-        return status;
+        return new Exit(status, printedFailure);
     }
 
     /** A parser for this command line, which may lack the other commands. */
     private CommandLine commandLine(String[] args) {
-        CommandLine commandLine = new CommandLine(this);
-        Map<String, Supplier<Object>> nouns = catalog.nouns();
         String requested = IntStream.range(0, args.length)
                 .filter(at -> at == 0
                         || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
                 .mapToObj(at -> args[at])
-                .filter(nouns::containsKey)
+                .filter(catalog.nouns()::containsKey)
                 .findFirst()
                 .orElse(null);
-        nouns.forEach((noun, command) -> {
+        if (parser == null || requested == null || !parser.getSubcommands().containsKey(requested)) {
+            parser = newParser(requested);
+        }
+        // In --topic=-h, the value is no option, but picocli refuses it as if the two were separate words.
+        parser.setAllowOptionsAsOptionParameters(Stream.of(args)
+                .takeWhile(word -> !word.equals("--"))
+                .anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
+        return parser;
+    }
+
+    /** Builds a parser for the command with this noun, or for all commands if it is null. */
+    private CommandLine newParser(String requested) {
+        CommandLine commandLine = new CommandLine(this);
+        catalog.nouns().forEach((noun, command) -> {
             if (requested == null || requested.equals(noun) || requested.equals(CommandCatalog.COMPLETION)) {
                 commandLine.addSubcommand(noun, command.get());
             }
@@ -194,10 +204,6 @@ public final class RootCommand implements Callable<Integer> {
         commandLine.setExpandAtFiles(credentials.isEmpty());
         // "table" is a noun, and also a value of --output.
         commandLine.setAllowSubcommandsAsOptionParameters(true);
-        // In --topic=-h, the value is no option, but picocli refuses it as if the two were separate words.
-        commandLine.setAllowOptionsAsOptionParameters(Stream.of(args)
-                .takeWhile(word -> !word.equals("--"))
-                .anyMatch(word -> word.matches("(?s)--[a-z-]+=-.*")));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Acks.class, RootCommand::acks);
         return commandLine;
@@ -205,7 +211,7 @@ public final class RootCommand implements Callable<Integer> {
 
     /** Reads a command line without running it, and returns the command that it names; throws ParameterException. */
     static CommandSpec parse(CommandCatalog catalog, String... args) {
-        CommandLine commandLine = new RootCommand(catalog, Map.of(), null, null, null).commandLine(args);
+        CommandLine commandLine = new RootCommand(catalog, Map.of()).commandLine(args);
         ParseResult parsed = commandLine.parseArgs(words(args, commandLine));
         while (parsed.hasSubcommand()) {
             parsed = parsed.subcommand();
@@ -278,6 +284,7 @@ public final class RootCommand implements Callable<Integer> {
                 catalog,
                 choice,
                 credentials,
+                sharedCluster,
                 format,
                 tool,
                 out,

@@ -15,6 +15,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -18,6 +18,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.io.PrintStream;

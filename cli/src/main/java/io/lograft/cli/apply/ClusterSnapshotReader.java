@@ -16,6 +16,7 @@ import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueKeys;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
 import java.util.HashSet;

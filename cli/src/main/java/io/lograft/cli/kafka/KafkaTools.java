@@ -1,35 +1,30 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.broker.app.logging.LoggingSetup;
-import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.EscapingPrintStream;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.GracefulExit;
 import io.lograft.cli.KafkaOptsVariable;
-import io.lograft.cli.KafkaToolOutputFormat;
 import io.lograft.cli.Main;
+import io.lograft.cli.NestedCommands;
 import io.lograft.cli.ProcessLocale;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
 import io.lograft.cli.kafka.share.ConsoleShareConsumerTool;
 import io.lograft.cli.kafka.share.ShareGroupTool;
 import io.lograft.client.Admin;
-import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicListing;
 import io.lograft.model.Utf8Text;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -109,6 +103,9 @@ public final class KafkaTools {
     private final Map<String, String> environment;
     private final CommandOutputStream out;
     private final PrintStream err;
+
+    /** Serves the look-ups and the work alike; null until one of them needs it. */
+    private KafkaToolClients clients;
 
     private KafkaTools(Map<String, String> environment, CommandOutputStream out, PrintStream err) {
         this.environment = environment;
@@ -184,6 +181,10 @@ public final class KafkaTools {
         } catch (KafkaException e) {
             err.println("error: " + describe(e));
             status = FAILED;
+        } finally {
+            if (clients != null) {
+                clients.close();
+            }
         }
         err.flush();
         return status;
@@ -205,78 +206,34 @@ public final class KafkaTools {
         return (isKnown ? error.name() : "INVALID_CONFIG") + ": " + reasons;
     }
 
-    private int run(TranslatedKafkaCommand translation) {
-        try (KafkaToolClients clients = new KafkaToolClients(translation.line(), environment, err)) {
-            translation.work().run(clients, out);
-            clients.disconnect();
-            int status = DONE;
-            for (Step step : translation.steps()) {
-                status = Math.max(status, run(step, clients.credentials()));
-            }
-            return status;
+    private KafkaToolClients clients(KafkaToolCommandLine line) {
+        if (clients == null) {
+            clients = new KafkaToolClients(line, environment, err);
         }
+        return clients;
     }
 
-    private int run(Step step, Credentials credentials) {
-        return switch (step.shape()) {
-            case Output.Passthrough unchanged ->
-                command(step, credentials, KafkaToolOutputFormat.NONE, CommandOutputStream.to(out), err);
-            case Output.Formatted formatted -> run(step, formatted, credentials);
-            case Output.FixedText fixedText -> {
-                int status = command(
-                        step,
-                        credentials,
-                        KafkaToolOutputFormat.NONE,
-                        CommandOutputStream.to(OutputStream.nullOutputStream()),
-                        err);
-                out.print(status == DONE ? fixedText.text() : "");
-                yield status;
-            }
-            case Output.Records records -> {
-                AtomicLong count = new AtomicLong();
-                KafkaToolOutputFormat counting = KafkaToolOutputFormat.ofRecords(record -> {
-                    byte[] text = records.format().print(record);
-                    count.incrementAndGet();
-                    return text;
-                });
-                // Gets the stream itself, so that it stops reading when the reader of a pipe has gone.
-                int status = command(step, credentials, counting, out, err);
-                err.println("Processed a total of " + count.get() + " messages");
-                yield status;
-            }
-        };
-    }
-
-    /**
-     * Runs a step and formats its result. A command may have a result and still fail, such as an election that succeeds
-     * for only some partitions.
-     */
-    private int run(Step step, Output.Formatted shape, Credentials credentials) {
-        List<CliCommandResult> results = new ArrayList<>();
-        ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
-        PrintStream notes =
-                step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
-        int status = command(
-                step, credentials, KafkaToolOutputFormat.ofResults(results::add), CommandOutputStream.to(out), notes);
-        Optional<CliCommandResult> result = results.stream()
-                .filter(printed -> printed.document().isPresent())
-                .findFirst();
-        result.map(shape.stdout()).ifPresent(text -> shape.printer().accept(out, text));
-        result.map(shape.stderr()).ifPresent(err::print);
-        if (status == DONE || step.isHarmless().flatMap(result::filter).isPresent()) {
+    private int run(TranslatedKafkaCommand translation) {
+        KafkaToolClients shared = clients(translation.line());
+        translation.work().run(shared, out);
+        List<Step> steps = translation.steps();
+        if (steps.isEmpty()) {
             return DONE;
         }
-        err.print(heldBack.toString(StandardCharsets.UTF_8));
-        return FAILED;
-    }
-
-    private int command(
-            Step step,
-            Credentials credentials,
-            KafkaToolOutputFormat format,
-            CommandOutputStream output,
-            PrintStream notes) {
-        return status(Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
+        // A command that writes or reads records ends by closing its connection, so it has its own.
+        boolean isStreaming = steps.stream()
+                .anyMatch(step -> step.shape() instanceof Output.Passthrough || step.shape() instanceof Output.Records);
+        if (isStreaming) {
+            shared.disconnect();
+        }
+        NestedCommands commands = new NestedCommands(
+                Main.catalog(),
+                environment,
+                shared.credentials(),
+                isStreaming ? Optional.empty() : Optional.of(shared::lograft));
+        List<Boolean> outcomes = KafkaToolItems.run(
+                steps, out, err, (step, stdout, stderr) -> new KafkaToolStepRunner(commands, stdout, stderr).run(step));
+        return outcomes.contains(false) ? FAILED : DONE;
     }
 
     /** Maps every failure to status 1, because Kafka's tools have no separate status for usage errors. */
@@ -286,9 +243,15 @@ public final class KafkaTools {
 
     /** Asks the cluster, and reads files. */
     private final class Lookups implements KafkaToolLookups {
+        /** A command line may have many patterns, which share this list; null until the first. */
+        private List<String> topics;
+
         @Override
         public List<String> topics(KafkaToolCommandLine line) {
-            return names(line, admin -> admin.listTopics().stream().map(TopicListing::name));
+            if (topics == null) {
+                topics = names(line, admin -> admin.listTopics().stream().map(TopicListing::name));
+            }
+            return topics;
         }
 
         @Override
@@ -301,9 +264,7 @@ public final class KafkaTools {
         }
 
         private List<String> names(KafkaToolCommandLine line, Function<Admin, Stream<String>> query) {
-            try (KafkaToolClients clients = new KafkaToolClients(line, environment, err)) {
-                return query.apply(clients.lograft().admin()).sorted().toList();
-            }
+            return query.apply(clients(line).lograft().admin()).sorted().toList();
         }
 
         @Override

@@ -178,7 +178,7 @@ public final class ConsumeCommand extends ConnectedCommand {
                 context, startTimeout.orElse(isEndless ? StartTimeoutOption.UNLIMITED : Duration.ZERO));
         Optional<TopicPattern> followed = include == null ? Optional.empty() : addMatching(context, cluster, startup);
         check(topics.size() == 1 || partition == null, "--partition is for one topic");
-        startup.run(() -> topics.forEach(topic -> context.checkTopic(cluster, topic)));
+        startup.run(() -> context.checkTopics(cluster, topics));
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;

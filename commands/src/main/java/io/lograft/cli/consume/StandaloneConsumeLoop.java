@@ -9,6 +9,7 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -111,11 +112,10 @@ final class StandaloneConsumeLoop {
 
     private Set<TopicPartition> withoutLeader(Lograft cluster) {
         Set<TopicPartition> found = new HashSet<>();
-        for (String topic : task.topics()) {
-            for (TopicDescription.Partition partition :
-                    cluster.admin().describeTopic(topic).partitions()) {
+        for (TopicDescription topic : ConcurrentCalls.map(task.topics(), cluster.admin()::describeTopic)) {
+            for (TopicDescription.Partition partition : topic.partitions()) {
                 if (partition.leader() < 0) {
-                    found.add(new TopicPartition(topic, partition.number()));
+                    found.add(new TopicPartition(topic.name(), partition.number()));
                 }
             }
         }

@@ -4,6 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.KafkaToolOutputFormat;
+import io.lograft.cli.NestedCommands;
 import io.lograft.cli.RootCommand;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Diagnostics;
@@ -129,14 +130,13 @@ final class DebugBundleCollector {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("--bootstrap", context.bootstrap()))
                 .toArray(String[]::new);
-        RootCommand.Exit exit = RootCommand.runNested(
-                context.catalog(),
-                words,
-                context.environment(),
-                context.credentials(),
-                KafkaToolOutputFormat.NONE,
-                CommandOutputStream.to(out),
-                new PrintStream(err, true, StandardCharsets.UTF_8));
+        RootCommand.Exit exit = new NestedCommands(
+                        context.catalog(), context.environment(), context.credentials(), Optional.empty())
+                .run(
+                        words,
+                        KafkaToolOutputFormat.NONE,
+                        CommandOutputStream.to(out),
+                        new PrintStream(err, true, StandardCharsets.UTF_8));
         return new Printed(exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 

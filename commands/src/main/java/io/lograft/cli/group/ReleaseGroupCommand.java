@@ -11,6 +11,7 @@ import io.lograft.client.TopicListing;
 import io.lograft.client.group.GroupListing;
 import io.lograft.metadata.setting.StreamsChangelogs;
 import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ShellCommand;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,10 @@ final class ReleaseGroupCommand extends ConnectedCommand {
         Admin admin = cluster.admin();
         List<String> marked = markedChangelogs(admin, group);
         List<String> released = topics.isEmpty() ? allOf(context, admin, group, marked) : topics;
-        released.forEach(topic ->
-                admin.alterTopic(topic, Map.of(), List.of(TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey())));
+        ConcurrentCalls.forEach(
+                released,
+                topic ->
+                        admin.alterTopic(topic, Map.of(), List.of(TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey())));
         List<String> left =
                 marked.stream().filter(topic -> !released.contains(topic)).toList();
         return CliCommandResult.of(new Released(group, released, left), text(group, released, left));
@@ -96,10 +99,11 @@ final class ReleaseGroupCommand extends ConnectedCommand {
 
     /** Includes the topics whose settings the caller may not see, so that the broker names the missing right. */
     private static List<String> markedChangelogs(Admin admin, String group) {
-        return admin.listTopics().stream()
+        List<String> candidates = admin.listTopics().stream()
                 .map(TopicListing::name)
                 .filter(topic -> StreamsChangelogs.mayBelongTo(topic, group))
-                .map(admin::describeTopic)
+                .toList();
+        return ConcurrentCalls.map(candidates, admin::describeTopic).stream()
                 .filter(topic -> topic.configs().isEmpty() || StreamsChangelogs.isUnconfirmed(topic.configs()))
                 .map(TopicDescription::name)
                 .toList();

@@ -17,6 +17,7 @@ import io.lograft.client.group.OffsetMove;
 import io.lograft.client.group.OffsetTarget;
 import io.lograft.model.AmbiguousValueException;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.ShellCommand;
@@ -252,7 +253,7 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         }
         List<Matcher> requested = topics.stream().map(this::topic).toList();
         TreeSet<TopicPartition> partitions = new TreeSet<>();
-        requested.forEach(topic -> partitions.addAll(partitions(cluster, topic)));
+        ConcurrentCalls.stream(requested, topic -> partitions(cluster, topic), partitions::addAll);
         if (requested.isEmpty()) {
             partitions.addAll(cluster.admin().groups().committed(id).keySet());
         }
@@ -279,7 +280,7 @@ final class ResetOffsetsCommand extends ConnectedCommand {
                     .map(number -> new TopicPartition(name, Integer.parseInt(number)))
                     .toList();
         }
-        return cluster.admin().describeTopic(name).partitions().stream()
+        return cluster.admin().describeTopics(List.of(name)).getFirst().partitions().stream()
                 .map(TopicDescription.Partition::number)
                 .map(number -> new TopicPartition(name, number))
                 .toList();

@@ -4,6 +4,7 @@ import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.LineReader;
+import io.lograft.model.ConcurrentCalls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -81,8 +82,8 @@ final class AclTool {
 
     private static void list(
             Admin admin, List<ResourcePatternFilter> resources, List<String> principals, PrintStream out) {
-        List<AclBinding> found = resources.stream()
-                .flatMap(resource -> present(admin, resource).stream())
+        List<AclBinding> found = ConcurrentCalls.map(resources, resource -> present(admin, resource)).stream()
+                .flatMap(Collection::stream)
                 .distinct()
                 .sorted(Comparator.comparing(AclBinding::toString))
                 .toList();
@@ -126,10 +127,12 @@ final class AclTool {
     }
 
     private static void add(Admin admin, Map<ResourcePatternFilter, List<AccessControlEntry>> acls, PrintStream out) {
-        acls.forEach((filter, entries) -> {
+        List<AclBinding> added = new ArrayList<>();
+        ConcurrentCalls.stream(acls.keySet(), filter -> Map.entry(filter, present(admin, filter)), present -> {
+            ResourcePatternFilter filter = present.getKey();
             ResourcePattern resource = new ResourcePattern(filter.resourceType(), filter.name(), filter.patternType());
-            List<AccessControlEntry> missing = new ArrayList<>(entries);
-            for (AclBinding acl : present(admin, filter)) {
+            List<AccessControlEntry> missing = new ArrayList<>(acls.get(filter));
+            for (AclBinding acl : present.getValue()) {
                 if (missing.remove(acl.entry())) {
                     out.println("Acl " + acl + " already exists.");
                 }
@@ -138,28 +141,36 @@ final class AclTool {
                 out.println("Adding ACLs for resource `" + resource + "`: ");
                 printEntries(" ", missing, out);
                 out.println();
-                await(admin.createAcls(missing.stream()
-                                .map(entry -> new AclBinding(resource, entry))
-                                .toList())
-                        .all());
+                missing.forEach(entry -> added.add(new AclBinding(resource, entry)));
             }
         });
+        if (!added.isEmpty()) {
+            await(admin.createAcls(added).all());
+        }
     }
 
     private static void remove(
             Admin admin, Map<ResourcePatternFilter, List<AccessControlEntry>> acls, boolean isForced, PrintStream out) {
+        if (isForced) {
+            ConcurrentCalls.forEach(acls.keySet(), resource -> remove(admin, resource, acls.get(resource)));
+            return;
+        }
         LineReader responses = new LineReader(System.in);
         acls.forEach((resource, entries) -> {
-            if (isForced || isConfirmed(resource, entries, responses, out)) {
-                List<AccessControlEntryFilter> filters = entries.isEmpty()
-                        ? List.of(AccessControlEntryFilter.ANY)
-                        : entries.stream().map(AccessControlEntry::toFilter).toList();
-                await(admin.deleteAcls(filters.stream()
-                                .map(entry -> new AclBindingFilter(resource, entry))
-                                .toList())
-                        .all());
+            if (isConfirmed(resource, entries, responses, out)) {
+                remove(admin, resource, entries);
             }
         });
+    }
+
+    private static void remove(Admin admin, ResourcePatternFilter resource, List<AccessControlEntry> entries) {
+        List<AccessControlEntryFilter> filters = entries.isEmpty()
+                ? List.of(AccessControlEntryFilter.ANY)
+                : entries.stream().map(AccessControlEntry::toFilter).toList();
+        await(admin.deleteAcls(filters.stream()
+                        .map(entry -> new AclBindingFilter(resource, entry))
+                        .toList())
+                .all());
     }
 
     private static boolean isConfirmed(

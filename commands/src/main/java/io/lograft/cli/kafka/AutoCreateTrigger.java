@@ -1,9 +1,9 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Deadline;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,7 +18,7 @@ record AutoCreateTrigger(String name) implements TranslatedKafkaCommand.Work {
     private static final long RETRY_MS = 100;
 
     @Override
-    public void run(KafkaToolClients clients, PrintStream out) {
+    public void run(KafkaToolClients clients, CommandOutputStream out) {
         if (!isMissing(clients) || !clients.hasKafkaPort()) {
             return;
         }

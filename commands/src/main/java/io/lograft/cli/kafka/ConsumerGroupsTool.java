@@ -6,6 +6,7 @@ import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -149,32 +150,32 @@ final class ConsumerGroupsTool {
         List<OffsetResetCsv.Row> rows = OffsetResetCsv.read(file, lookups.read(file), line.all("group")).stream()
                 .filter(row -> !line.has("topic") || line.all("topic").stream().anyMatch(topic -> names(topic, row)))
                 .toList();
-        Function<String, String> offsets = group -> rows.stream()
-                .filter(row -> row.group().equals(group))
-                .map(row -> row.topic() + ":" + row.partition() + "=" + row.offset())
-                .collect(Collectors.joining(","));
+        Map<String, String> offsets = rows.stream()
+                .collect(Collectors.groupingBy(
+                        OffsetResetCsv.Row::group,
+                        Collectors.mapping(
+                                row -> row.topic() + ":" + row.partition() + "=" + row.offset(),
+                                Collectors.joining(","))));
         for (String group : line.all("group")) {
-            if (offsets.apply(group).isEmpty()) {
+            if (!offsets.containsKey(group)) {
                 throw new KafkaToolUsageException(
                         file + " has no offset for group " + group + (line.has("topic") ? " in these topics" : ""));
             }
         }
         List<String> missing = rows.stream()
                 .map(OffsetResetCsv.Row::group)
-                .filter(group -> line.has("all-groups") && !groups.contains(group))
                 .distinct()
+                .filter(group -> line.has("all-groups") && !groups.contains(group))
                 .toList();
         if (!missing.isEmpty()) {
             line.notes().add("groups of " + file + " that do not exist are ignored; name them by --group: " + missing);
         }
         return each(
                 line,
-                groups.stream().filter(group -> !offsets.apply(group).isEmpty()).toList(),
+                groups.stream().filter(offsets::containsKey).toList(),
                 group -> move(
                         line,
-                        line.command("group", "reset-offsets")
-                                .named(group)
-                                .with("--to-offsets", offsets.apply(group))));
+                        line.command("group", "reset-offsets").named(group).with("--to-offsets", offsets.get(group))));
     }
 
     /** Returns whether a {@code --topic} value, like {@code orders} or {@code orders:0,3}, covers the row. */

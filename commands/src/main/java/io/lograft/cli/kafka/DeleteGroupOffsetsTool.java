@@ -2,7 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
-import java.io.PrintStream;
+import io.lograft.cli.CommandOutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,7 @@ public record DeleteGroupOffsetsTool(String group, List<String> topics) implemen
 
     /** Prints the outcome for each partition, and fails with the first refusal. */
     @Override
-    public void run(KafkaToolClients clients, PrintStream out) {
+    public void run(KafkaToolClients clients, CommandOutputStream out) {
         Set<TopicPartition> partitions = partitions(clients.admin(), topics);
         DeleteConsumerGroupOffsetsResult result = clients.admin().deleteConsumerGroupOffsets(group, partitions);
         int width = partitions.stream()
@@ -58,11 +58,16 @@ public record DeleteGroupOffsetsTool(String group, List<String> topics) implemen
     public static Set<TopicPartition> partitions(Admin admin, List<String> topics) {
         Set<TopicPartition> partitions =
                 new TreeSet<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        var described = admin.describeTopics(topics.stream()
+                        .filter(topic -> !topic.contains(":"))
+                        .distinct()
+                        .toList())
+                .topicNameValues();
         for (String topic : topics) {
             String[] parts = topic.split(":", 2);
             List<Integer> numbers = parts.length > 1
                     ? GetOffsetsTool.numbers(parts[1])
-                    : await(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().stream()
+                    : await(described.get(topic)).partitions().stream()
                             .map(TopicPartitionInfo::partition)
                             .toList();
             numbers.forEach(number -> partitions.add(new TopicPartition(parts[0], number)));

@@ -9,6 +9,7 @@ import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.client.TopicDescription;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
@@ -87,12 +88,21 @@ final class GetOffsetsTool {
     }
 
     private static void requireMatch(Lograft cluster, Map<String, IntPredicate> requested) {
-        boolean hasMatch = requested.entrySet().stream()
-                .anyMatch(topic -> cluster.admin().describeTopic(topic.getKey()).partitions().stream()
-                        .anyMatch(partition -> topic.getValue().test(partition.number())));
-        if (!hasMatch) {
+        if (existing(cluster, requested).isEmpty()) {
             throw new KafkaToolUsageException("no partition matches");
         }
+    }
+
+    /** Returns the requested partitions that exist. */
+    private static List<TopicPartition> existing(Lograft cluster, Map<String, IntPredicate> requested) {
+        // Without names, all topics would be described.
+        List<TopicDescription> topics =
+                requested.isEmpty() ? List.of() : cluster.admin().describeTopics(requested.keySet());
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> requested.get(topic.name()).test(partition.number()))
+                        .map(partition -> new TopicPartition(topic.name(), partition.number())))
+                .toList();
     }
 
     private static Map<String, IntPredicate> partitions(KafkaToolCommandLine line, KafkaToolTopicSelector topics) {
@@ -156,16 +166,18 @@ final class GetOffsetsTool {
             Function<TopicDescription.Log, Optional<Long>> offset) {
         return TranslatedKafkaCommand.by(
                 line,
-                (clients, out) -> requested.forEach((topic, numbers) -> {
-                    for (TopicDescription.Partition partition :
-                            clients.lograft().admin().describeTopic(topic).partitions()) {
-                        partition
-                                .log()
-                                .filter(log -> numbers.test(partition.number()))
-                                .flatMap(offset)
-                                .ifPresent(found -> out.println(topic + ":" + partition.number() + ":" + found));
-                    }
-                }));
+                (clients, out) -> ConcurrentCalls.stream(
+                        requested.keySet(), name -> clients.lograft().admin().describeTopic(name), topic -> {
+                            for (TopicDescription.Partition partition : topic.partitions()) {
+                                partition
+                                        .log()
+                                        .filter(log ->
+                                                requested.get(topic.name()).test(partition.number()))
+                                        .flatMap(offset)
+                                        .ifPresent(found ->
+                                                out.println(topic.name() + ":" + partition.number() + ":" + found));
+                            }
+                        }));
     }
 
     private static Optional<Long> remoteEnd(TopicDescription.Log log) {
@@ -180,9 +192,7 @@ final class GetOffsetsTool {
     /** Prints each partition's offset for a timestamp. As in Kafka, a partition without such a record gets no line. */
     private static void print(Lograft cluster, Map<String, IntPredicate> requested, long timeMs, PrintStream out) {
         Map<TopicPartition, Long> times = new HashMap<>();
-        requested.forEach((topic, numbers) -> cluster.admin().describeTopic(topic).partitions().stream()
-                .filter(partition -> numbers.test(partition.number()))
-                .forEach(partition -> times.put(new TopicPartition(topic, partition.number()), timeMs)));
+        existing(cluster, requested).forEach(partition -> times.put(partition, timeMs));
         if (times.isEmpty()) {
             throw new KafkaToolUsageException("no partition matches");
         }

@@ -62,7 +62,7 @@ record HangingTransactionFinder(Optional<String> topic, Optional<Integer> partit
     private List<TopicPartition> partitions(Admin admin) {
         if (partition.isPresent()) {
             TopicPartition only = new TopicPartition(topic.orElseThrow(), partition.get());
-            TransactionTool.checkExists(admin, only);
+            TransactionTool.checkExist(admin, List.of(only));
             return List.of(only);
         }
         Set<String> names =

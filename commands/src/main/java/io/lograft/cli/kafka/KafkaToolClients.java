@@ -32,7 +32,7 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Lazily creates the SDK and Kafka clients for one run of a Kafka-compatible tool. The bootstrap address may be a Kafka
  * listener, which serves both protocols, or a gRPC port, through which the Kafka listener is discovered. Not
- * thread-safe.
+ * thread-safe, unless a method says so.
  */
 public final class KafkaToolClients implements AutoCloseable {
     private static final String PROTOCOL = "security.protocol";
@@ -114,8 +114,8 @@ public final class KafkaToolClients implements AutoCloseable {
                 .map(Path::of);
     }
 
-    /** The SDK. */
-    Lograft lograft() {
+    /** The SDK. Thread-safe. */
+    synchronized Lograft lograft() {
         if (lograft == null) {
             lograft = CliContext.connect(
                     line.bootstrap().orElseGet(() -> RootCommand.defaultBootstrap(environment)), credentials());
@@ -123,8 +123,8 @@ public final class KafkaToolClients implements AutoCloseable {
         return lograft;
     }
 
-    /** Kafka's admin client. */
-    public Admin admin() {
+    /** Kafka's admin client. Thread-safe. */
+    public synchronized Admin admin() {
         if (admin == null) {
             Map<String, Object> settings = kafkaSettings();
             settings.put("bootstrap.servers", listener().address());
@@ -246,7 +246,7 @@ public final class KafkaToolClients implements AutoCloseable {
     }
 
     /** Closes the clients. The credentials can still be used. */
-    void disconnect() {
+    synchronized void disconnect() {
         if (admin != null) {
             admin.close(Duration.ZERO);
             admin = null;

@@ -6,6 +6,7 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Work;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicListing;
+import io.lograft.model.ConcurrentCalls;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,12 +50,13 @@ record TopicBrokerGroupConfigTool(ConfigToolEntity entity) {
     /** Describes topic settings over gRPC, for a cluster without a Kafka listener. */
     private void describeByGrpc(KafkaToolClients clients, boolean isAll, PrintStream out) {
         io.lograft.client.Admin admin = clients.lograft().admin();
-        for (String name : entity.name()
+        List<String> names = entity.name()
                 .map(List::of)
                 .orElseGet(() ->
-                        admin.listTopics().stream().map(TopicListing::name).toList())) {
-            out.println(heading(name, isAll));
-            for (Operations.Setting setting : admin.operations().topicSettings(name)) {
+                        admin.listTopics().stream().map(TopicListing::name).toList());
+        ConcurrentCalls.stream(names, name -> Map.entry(name, admin.operations().topicSettings(name)), topic -> {
+            out.println(heading(topic.getKey(), isAll));
+            for (Operations.Setting setting : topic.getValue()) {
                 String text = setting.name() + "=" + setting.value();
                 if (setting.source().equals("topic")) {
                     out.println(row(text, false, ConfigSource.DYNAMIC_TOPIC_CONFIG + ":" + text));
@@ -62,7 +64,7 @@ record TopicBrokerGroupConfigTool(ConfigToolEntity entity) {
                     out.println(row(text, false, ""));
                 }
             }
-        }
+        });
     }
 
     private Stream<String> allNames(KafkaToolClients clients) {

@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.CliFailure;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -96,7 +97,7 @@ public final class TransactionTool {
         AbortTransactionSpec transaction = new AbortTransactionSpec(
                 partition, producerId.get(), epoch.get().shortValue(), (int) Math.max(0, coordinatorEpoch));
         return (clients, out) -> {
-            checkExists(clients.admin(), partition);
+            checkExist(clients.admin(), List.of(partition));
             await(clients.admin().abortTransaction(transaction).all());
         };
     }
@@ -144,21 +145,25 @@ public final class TransactionTool {
 
     private static List<ProducerState> producers(
             Admin admin, TopicPartition partition, DescribeProducersOptions options) {
-        checkExists(admin, partition);
+        checkExist(admin, List.of(partition));
         return await(admin.describeProducers(List.of(partition), options).partitionResult(partition))
                 .activeProducers();
     }
 
     /** Fails at once for an unknown partition, whose leader Kafka's client would look for until its timeout. */
-    public static void checkExists(Admin admin, TopicPartition partition) {
-        String topic = partition.topic();
-        int count = await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
-                .partitions()
-                .size();
-        if (partition.partition() >= count) {
-            throw new CliFailure(
-                    "UNKNOWN_TOPIC_OR_PARTITION",
-                    "no partition " + partition.partition() + " of topic '" + topic + "'");
+    public static void checkExist(Admin admin, Collection<TopicPartition> partitions) {
+        var topics = admin.describeTopics(partitions.stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .toList())
+                .topicNameValues();
+        for (TopicPartition partition : partitions) {
+            if (partition.partition()
+                    >= await(topics.get(partition.topic())).partitions().size()) {
+                throw new CliFailure(
+                        "UNKNOWN_TOPIC_OR_PARTITION",
+                        "no partition " + partition.partition() + " of topic '" + partition.topic() + "'");
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.cli.CliCommandResult;
+import io.lograft.cli.CommandOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,8 @@ import java.util.function.Predicate;
  * A Kafka tool's command line, translated into the client calls and Lograft commands that execute it.
  *
  * @param work direct client calls, which run first
- * @param steps Lograft commands, run in order; a failed one does not stop the others
+ * @param steps independent Lograft commands, which run side by side and print in order; a failed one does not stop the
+ *     others
  */
 public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> steps) {
     /** Work that no command of ours does. */
@@ -20,7 +22,7 @@ public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<
         Work NONE = (clients, out) -> {};
 
         /** Prints as Kafka's tool does; throws {@link io.lograft.cli.CliFailure}, or what its clients throw. */
-        void run(KafkaToolClients clients, PrintStream out);
+        void run(KafkaToolClients clients, CommandOutputStream out);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.storage.LogDirectories;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +38,7 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             List<ClusterDescription.Broker> brokers = brokers(cluster);
-            List<BrokerDirectories> responses =
-                    brokers.stream().map(one -> describe(cluster, one)).toList();
+            List<BrokerDirectories> responses = ConcurrentCalls.map(brokers, one -> describe(cluster, one));
             context.print(CliCommandResult.of(responses, out -> {
                 print(out, responses);
                 brokers.forEach(

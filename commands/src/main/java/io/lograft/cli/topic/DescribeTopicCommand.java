@@ -18,6 +18,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Problem;
 import java.util.ArrayList;
@@ -81,9 +82,9 @@ final class DescribeTopicCommand extends ConnectedCommand {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
         Admin admin = cluster.admin();
-        List<TopicDescription> described = names.isEmpty()
-                ? admin.describeReplicas(List.of())
-                : names.stream().map(admin::describeTopic).toList();
+        // One request serves many topics. A single one needs only its leaders, so it does not wait for other brokers.
+        List<TopicDescription> described =
+                names.size() == 1 ? List.of(admin.describeTopic(names.getFirst())) : admin.describeReplicas(names);
         findings = new ClusterFindingsCollector(admin, context.findingRules()).ofTopics(described);
         List<TopicDescription> topics = names.isEmpty()
                 ? described.stream()
@@ -98,8 +99,10 @@ final class DescribeTopicCommand extends ConnectedCommand {
         }
         Map<String, List<Operations.Setting>> settings = new HashMap<>();
         if (showsAllSettings) {
-            topics.forEach(
-                    topic -> settings.put(topic.name(), admin.operations().topicSettings(topic.name())));
+            ConcurrentCalls.stream(
+                    topics,
+                    topic -> Map.entry(topic.name(), admin.operations().topicSettings(topic.name())),
+                    found -> settings.put(found.getKey(), found.getValue()));
         }
 
         List<TopicJson.Described> documents = topics.stream()

@@ -12,6 +12,7 @@ import io.lograft.cli.WaitNotice;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
+import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
@@ -277,8 +278,12 @@ public final class TopicCommand extends ParentOnlyCommand {
 
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
-            boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
-            boolean isRestorable = !isGone && isUploaded(cluster);
+            Optional<TopicDescription> described = describe(cluster);
+            boolean isGone =
+                    isOnlyExisting && described.isEmpty() && find(cluster, name).isEmpty();
+            boolean isRestorable = described
+                    .filter(topic -> Boolean.parseBoolean(topic.configs().get("remote.storage.enable")))
+                    .isPresent();
             if (!isGone) {
                 cluster.admin().deleteTopic(name);
             }
@@ -296,16 +301,15 @@ public final class TopicCommand extends ParentOnlyCommand {
                     });
         }
 
-        private boolean isUploaded(Lograft cluster) {
+        private Optional<TopicDescription> describe(Lograft cluster) {
             try {
-                return Boolean.parseBoolean(
-                        cluster.admin().describeTopic(name).configs().get("remote.storage.enable"));
+                return Optional.of(cluster.admin().describeTopics(List.of(name)).getFirst());
             } catch (LograftException e) {
                 if (e.code() == ErrorCode.UNAVAILABLE) {
                     throw e;
                 }
                 // A topic that cannot be described may still be deleted, and the deletion reports its own failure.
-                return false;
+                return Optional.empty();
             }
         }
     }

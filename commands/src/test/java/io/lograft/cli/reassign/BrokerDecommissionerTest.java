@@ -53,7 +53,8 @@ final class BrokerDecommissionerTest {
 
     @Test
     void pausesBetweenPolls() throws InterruptedException {
-        CliContext context = new CliContext(null, null, Optional.empty(), null, null, null, System.err, null, null);
+        CliContext context = new CliContext(
+                null, null, Optional.empty(), Optional.empty(), null, null, null, System.err, null, null);
         try (FakeCluster brokers = new FakeCluster(1, broker -> List.of(new Storage(), new Balance()));
                 Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             new BrokerDecommissioner(context, cluster.admin(), 9, Deadline.unlimited()).awaitDeletedTopics();

@@ -2,6 +2,7 @@ package io.lograft.broker.console;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.http.QueryParameters;
+import io.lograft.model.ConcurrentCalls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -96,6 +97,11 @@ public record ConsoleQueryParameters(Map<String, String> values) {
                 pageOf(all),
                 pages(all),
                 onPage(all).stream().map(row).toList());
+    }
+
+    /** The page that is asked for, whose rows each take a blocking call. */
+    public <T, R> Paged<R> pageOfCalls(List<T> all, Function<T, R> row) {
+        return new Paged<>(all.size(), pageOf(all), pages(all), ConcurrentCalls.map(onPage(all), row));
     }
 
     <T> List<T> onPage(List<T> all) {

@@ -5,6 +5,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorPlan;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.Writer;
@@ -102,21 +103,26 @@ final class ReverseMirrorOffsets {
                         start -> starts.computeIfAbsent(Map.entry(one.group(), one.queue()), first -> new TreeMap<>())
                                 .put(new TopicPartition(one.topic(), one.partition()), start)));
         List<String> failures = new ArrayList<>();
-        starts.forEach((group, ofGroup) -> {
-            try {
-                // This waits until the client knows the recreated topics, and their leaders serve.
-                var unused = cluster.admin().beginningOffsets(ofGroup.keySet());
-                if (group.getValue()) {
-                    cluster.admin().queues().reset(group.getKey(), ofGroup);
-                } else {
-                    cluster.admin().groups().alter(group.getKey(), ofGroup);
-                }
-            } catch (LograftException refused) {
-                failures.add("group " + group.getKey()
-                        + " has no offsets in the recreated topics, and could skip records. Fix the cause, and repeat the command: "
-                        + refused.getMessage());
-            }
-        });
+        ConcurrentCalls.stream(
+                starts.keySet(),
+                group -> {
+                    Map<TopicPartition, Long> ofGroup = starts.get(group);
+                    try {
+                        // This waits until the client knows the recreated topics, and their leaders serve.
+                        var unused = cluster.admin().beginningOffsets(ofGroup.keySet());
+                        if (group.getValue()) {
+                            cluster.admin().queues().reset(group.getKey(), ofGroup);
+                        } else {
+                            cluster.admin().groups().alter(group.getKey(), ofGroup);
+                        }
+                        return Optional.<String>empty();
+                    } catch (LograftException refused) {
+                        return Optional.of("group " + group.getKey()
+                                + " has no offsets in the recreated topics, and could skip records. Fix the cause, and repeat the command: "
+                                + refused.getMessage());
+                    }
+                },
+                failure -> failure.ifPresent(failures::add));
         return failures;
     }
 }

@@ -15,6 +15,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -137,11 +139,13 @@ final class ReverseMirrorPreparer {
         Set<String> frozen = new HashSet<>();
         // The plan that counts is one made after its topics have stopped growing.
         while (!topics.stream().map(MirrorPlan.Topic::name).allMatch(frozen::contains)) {
-            topics.stream()
+            List<String> writable = topics.stream()
                     .map(MirrorPlan.Topic::name)
                     .filter(frozen::add)
-                    .forEach(name ->
-                            admin.alterTopic(name, Map.of(TopicSettingTable.READ_ONLY.topicKey(), "true"), List.of()));
+                    .toList();
+            ConcurrentCalls.forEach(
+                    writable,
+                    name -> admin.alterTopic(name, Map.of(TopicSettingTable.READ_ONLY.topicKey(), "true"), List.of()));
             replan();
         }
         SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
@@ -169,7 +173,7 @@ final class ReverseMirrorPreparer {
         if (savesRecords) {
             ReverseMirrorCheckpoint.publish(tempFile, file);
         }
-        names(ranges).forEach(admin::deleteTopic);
+        ConcurrentCalls.forEach(names(ranges), admin::deleteTopic);
     }
 
     private void awaitStoppedGroups(PrintStream progress) throws InterruptedException {
@@ -198,11 +202,12 @@ final class ReverseMirrorPreparer {
 
     /** Refuses to overwrite the file of an earlier run, which may hold the only copy of its records. */
     private void checkFile(SortedMap<TopicPartition, UnmirroredRange> ranges) {
+        Map<String, TopicDescription> described = checkpoint.isPresent() ? describe(names(ranges)) : Map.of();
         boolean areSaved = ranges.entrySet().stream()
                 .allMatch(rest -> checkpoint
                         .filter(saved -> saved.covers(
                                 rest.getKey(),
-                                admin.describeTopic(rest.getKey().topic()).id().toString(),
+                                described.get(rest.getKey().topic()).id().toString(),
                                 rest.getValue().endOffset()))
                         .isPresent());
         if (!areSaved && Files.exists(file)) {
@@ -213,10 +218,19 @@ final class ReverseMirrorPreparer {
         }
     }
 
+    private Map<String, TopicDescription> describe(Collection<String> names) {
+        // Without names, all topics would be described.
+        return names.isEmpty()
+                ? Map.of()
+                : admin.describeTopics(names).stream()
+                        .collect(Collectors.toMap(TopicDescription::name, topic -> topic));
+    }
+
     private ReverseMirrorCheckpoint checkpointOf(SortedMap<TopicPartition, UnmirroredRange> ranges, long recordCount) {
         SortedMap<String, ReverseMirrorCheckpoint.Topic> saved = new TreeMap<>();
+        Map<String, TopicDescription> described = describe(names(ranges));
         for (String name : names(ranges)) {
-            TopicDescription topic = admin.describeTopic(name);
+            TopicDescription topic = described.get(name);
             SortedMap<String, String> settings = new TreeMap<>(topic.configs());
             settings.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
             // The description also has inherited values, which would become the new topic's own.
@@ -277,8 +291,10 @@ final class ReverseMirrorPreparer {
                 .filter(topic -> topic.action().equals(RECOPY))
                 .map(MirrorPlan.Topic::name)
                 .collect(Collectors.toSet());
+        Map<String, TopicDescription> described =
+                describe(topics.stream().map(MirrorPlan.Topic::name).toList());
         for (MirrorPlan.Topic topic : topics) {
-            int count = admin.describeTopic(topic.name()).partitions().size();
+            int count = described.get(topic.name()).partitions().size();
             if (count > topic.partitionCount()) {
                 throw new LograftException(
                         ErrorCode.UNSAFE_CHANGE,

@@ -1,13 +1,13 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.queue.QueueTextFormatter;
+import io.lograft.broker.report.queue.QueueJson;
 import io.lograft.cli.AddedPartitionsWarning;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.LograftException;
-import io.lograft.client.group.GroupListing;
-import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.Queues;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +28,13 @@ public final class KeyOrderWarning implements AddedPartitionsWarning {
     private static Optional<String> of(Admin admin, String topic) {
         List<String> ordered = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
-        for (GroupListing listed : admin.queues().list()) {
-            try {
-                QueueDescription queue = admin.queues().describe(listed.groupId());
-                if (QueueTextFormatter.isOrdered(queue) && queue.topics().contains(topic)) {
-                    ordered.add(queue.name());
-                }
-            } catch (LograftException refused) {
-                unknown.add(listed.groupId());
+        Queues queues = admin.queues();
+        for (QueueJson.ListedQueue queue :
+                ConcurrentCalls.map(queues.list(), listed -> QueueJson.listed(queues, listed))) {
+            if (queue.failure().isPresent()) {
+                unknown.add(queue.queue());
+            } else if (queue.ordered().orElseThrow() && queue.topics().contains(topic)) {
+                ordered.add(queue.queue());
             }
         }
         List<String> parts = new ArrayList<>();

@@ -15,6 +15,7 @@ import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
 import io.lograft.model.Amount;
+import io.lograft.model.ConcurrentCalls;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -137,9 +138,8 @@ public final class QueueCommands extends ParentOnlyCommand {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             Queues queues = cluster.queues();
-            List<QueueJson.ListedQueue> rows = queues.list().stream()
-                    .map(listed -> QueueJson.listed(queues, listed))
-                    .toList();
+            List<QueueJson.ListedQueue> rows =
+                    ConcurrentCalls.map(queues.list(), listed -> QueueJson.listed(queues, listed));
             return CliCommandResult.of(rows, QueueTextTableFormatter.queues(rows))
                     .then(() -> rows.forEach(row -> row.failure()
                             .ifPresent(why -> context.err().println("warning: " + row.queue() + ": " + why))));

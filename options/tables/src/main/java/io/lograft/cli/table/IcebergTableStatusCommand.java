@@ -14,6 +14,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupListing;
+import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -69,10 +70,12 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
         String prefix = to == null && catalog == null
                 ? IcebergTableDestination.GROUP_PREFIX
                 : IcebergTableDestination.of(to, catalog, namespace).defaultGroup();
-        List<Row> rows = cluster.admin().groups().list().stream()
+        List<String> groups = cluster.admin().groups().list().stream()
                 .map(GroupListing::groupId)
                 .filter(id -> group == null ? id.startsWith(prefix) : id.equals(group))
-                .flatMap(id -> rowsOf(cluster, cluster.admin().groups().describe(id)).stream())
+                .toList();
+        List<Row> rows = ConcurrentCalls.map(groups, cluster.admin().groups()::describe).stream()
+                .flatMap(described -> rowsOf(cluster, described).stream())
                 .filter(row -> topics.isEmpty() || topics.contains(row.topic()))
                 .toList();
         requireNamedTopics(rows);

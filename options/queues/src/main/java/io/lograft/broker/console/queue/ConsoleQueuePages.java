@@ -14,7 +14,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
-import java.util.ArrayList;
+import io.lograft.model.ConcurrentCalls;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +50,7 @@ record ConsoleQueuePages(ConsoleRequest visit) {
                 .filter(queue -> visit.query().matchesFilter(queue.groupId()))
                 .toList();
         return new QueueList(
-                visit.query().page(listed, queue -> QueueJson.listed(queues, queue)),
+                visit.query().pageOfCalls(listed, queue -> QueueJson.listed(queues, queue)),
                 visit.denialOfAll("alter-configs on a group", Operation.ALTER_CONFIGS, Resource.Type.GROUP));
     }
 
@@ -59,19 +59,23 @@ record ConsoleQueuePages(ConsoleRequest visit) {
         String topic = visit.query().required("topic");
         Queues queues = visit.cluster().queues();
         List<GroupListing> all = queues.list();
-        List<QueueJson.QueueInTopic> rows = new ArrayList<>();
-        int unknownCount = Math.max(0, all.size() - SEARCHED_MAX);
-        for (GroupListing listed : all.subList(0, all.size() - unknownCount)) {
-            try {
-                QueueDescription queue = queues.describe(listed.groupId());
-                if (queue.topics().contains(topic)) {
-                    rows.add(QueueJson.inTopic(queue, topic));
-                }
-            } catch (LograftException unknown) {
-                unknownCount++;
-            }
-        }
-        return new QueuesOfTopic(rows, unknownCount);
+        List<QueueDescription> described = ConcurrentCalls.map(
+                        all.subList(0, Math.min(all.size(), SEARCHED_MAX)), listed -> {
+                            try {
+                                return Optional.of(queues.describe(listed.groupId()));
+                            } catch (LograftException unknown) {
+                                return Optional.<QueueDescription>empty();
+                            }
+                        })
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+        return new QueuesOfTopic(
+                described.stream()
+                        .filter(queue -> queue.topics().contains(topic))
+                        .map(queue -> QueueJson.inTopic(queue, topic))
+                        .toList(),
+                all.size() - described.size());
     }
 
     QueuePage queue() {

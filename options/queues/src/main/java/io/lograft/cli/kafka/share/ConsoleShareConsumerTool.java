@@ -1,6 +1,7 @@
 package io.lograft.cli.kafka.share;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.GracefulExit;
 import io.lograft.cli.kafka.ClientConfigTranslator;
 import io.lograft.cli.kafka.ConsoleConsumerFormatter;
@@ -80,7 +81,7 @@ public record ConsoleShareConsumerTool(
     }
 
     @Override
-    public void run(KafkaToolClients clients, PrintStream out) {
+    public void run(KafkaToolClients clients, CommandOutputStream out) {
         Map<String, String> settings =
                 new HashMap<>(Map.of("group.id", group, "share.acknowledgement.mode", "explicit"));
         if (limits.recordsMax() < POLL_RECORDS_MAX) {

@@ -87,7 +87,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
                     .forEach(row -> listed.put(new TopicPartition(row.topic(), row.partition()), row.offset()));
             partitions =
                     DeleteGroupOffsetsTool.partitions(admin, topics.isEmpty() ? topicsOf(listed.keySet()) : topics);
-            listed.keySet().forEach(partition -> TransactionTool.checkExists(admin, partition));
+            TransactionTool.checkExist(admin, listed.keySet());
             partitions.retainAll(listed.keySet());
         } else {
             Map<TopicPartition, SharePartitionOffsetInfo> current = ShareGroupTool.offsets(admin, group);
@@ -95,7 +95,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
             partitions =
                     DeleteGroupOffsetsTool.partitions(admin, topics.isEmpty() ? topicsOf(current.keySet()) : topics);
             if (topics.stream().anyMatch(topic -> topic.contains(":"))) {
-                partitions.forEach(partition -> TransactionTool.checkExists(admin, partition));
+                TransactionTool.checkExist(admin, partitions);
             }
         }
 

@@ -2,8 +2,8 @@ package io.lograft.cli.kafka.share;
 
 import static io.lograft.cli.kafka.KafkaToolClients.await;
 
-import io.lograft.cli.kafka.KafkaToolClients;
 import io.lograft.cli.kafka.KafkaToolCommandLine;
+import io.lograft.cli.kafka.KafkaToolItems;
 import io.lograft.cli.kafka.KafkaToolLookups;
 import io.lograft.cli.kafka.KafkaToolOptionParser;
 import io.lograft.cli.kafka.KafkaToolUsageException;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,7 +39,7 @@ public final class ShareGroupTool {
 
     /** The work for one group. */
     private interface GroupAction {
-        void run(KafkaToolClients clients, String group, PrintStream out);
+        void run(Admin admin, String group, PrintStream out, PrintStream err);
     }
 
     private ShareGroupTool() {}
@@ -81,20 +82,21 @@ public final class ShareGroupTool {
                             .map(GroupListing::groupId)
                             .toList()
                     : line.all("group").stream().distinct().toList();
-            KafkaException first = null;
-            for (String group : groups) {
-                try {
-                    work.run(clients, group, out);
-                } catch (KafkaException failure) {
-                    if (groups.size() > 1) {
-                        clients.err().println("note: share group '" + group + "': " + failure.getMessage());
-                    }
-                    first = first == null ? failure : first;
-                }
-            }
-            if (first != null) {
+            List<Optional<KafkaException>> failures =
+                    KafkaToolItems.run(groups, out, clients.err(), (group, stdout, stderr) -> {
+                        try {
+                            work.run(clients.admin(), group, stdout, stderr);
+                            return Optional.empty();
+                        } catch (KafkaException failure) {
+                            if (groups.size() > 1) {
+                                stderr.println("note: share group '" + group + "': " + failure.getMessage());
+                            }
+                            return Optional.of(failure);
+                        }
+                    });
+            failures.stream().flatMap(Optional::stream).findFirst().ifPresent(first -> {
                 throw first;
-            }
+            });
         };
     }
 
@@ -105,18 +107,18 @@ public final class ShareGroupTool {
             throw new KafkaToolUsageException("--state takes a value only with --list");
         }
         ShareGroupsToolFormatter shapes = new ShareGroupsToolFormatter(line.has("verbose"));
-        return (clients, group, out) -> {
-            ShareGroupDescription described = described(clients.admin(), group);
+        return (admin, group, out, err) -> {
+            ShareGroupDescription described = described(admin, group);
             if (described.members().isEmpty()) {
-                clients.err().println();
-                clients.err().println("Share group '" + group + "' has no active members.");
+                err.println();
+                err.println("Share group '" + group + "' has no active members.");
             }
             if (line.has("state")) {
                 out.print(shapes.state(described));
             } else if (line.has("members")) {
                 out.print(shapes.members(described));
             } else {
-                out.print(shapes.offsets(group, offsets(clients.admin(), group)));
+                out.print(shapes.offsets(group, offsets(admin, group)));
             }
         };
     }
@@ -134,9 +136,9 @@ public final class ShareGroupTool {
     /** Kafka's request deletes a consumer group too, so the kind is checked first. */
     private static GroupAction delete(KafkaToolCommandLine line) {
         line.allowOnly("delete", "group", "all-groups", "execute");
-        return (clients, group, out) -> {
-            described(clients.admin(), group);
-            await(clients.admin().deleteShareGroups(List.of(group)).all());
+        return (admin, group, out, err) -> {
+            described(admin, group);
+            await(admin.deleteShareGroups(List.of(group)).all());
             out.println("Deletion of requested share groups ('" + group + "') was successful.");
         };
     }
@@ -174,10 +176,10 @@ public final class ShareGroupTool {
         if (!line.has("execute") && !line.has("dry-run") && !line.has("export")) {
             line.notes().add("nothing is changed without --execute");
         }
-        return (clients, group, out) -> {
-            Map<TopicPartition, Long> offsets = reset.offsets(clients.admin(), group);
+        return (admin, group, out, err) -> {
+            Map<TopicPartition, Long> offsets = reset.offsets(admin, group);
             if (line.has("execute") && !offsets.isEmpty()) {
-                await(clients.admin().alterShareGroupOffsets(group, offsets).all());
+                await(admin.alterShareGroupOffsets(group, offsets).all());
             }
             if (line.has("export")) {
                 String prefix = line.all("group").size() == 1 ? "" : OffsetResetCsv.quoted(group) + ",";
