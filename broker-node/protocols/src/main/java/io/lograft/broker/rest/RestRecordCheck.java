@@ -44,6 +44,9 @@ final class RestRecordCheck {
 
     private final BatchBuilder builder = new BatchBuilder(BatchHeader.SIZE_BYTES);
 
+    /** The last small record that has passed, or null. */
+    private NewRecord passed;
+
     RestRecordCheck(TopicWriteRules rules, long wallMs) {
         this.rules = rules;
         this.wallMs = wallMs;
@@ -63,16 +66,36 @@ final class RestRecordCheck {
         if (sizeBytes > RECORD_BYTES_MAX) {
             return tooLarge(sizeBytes, "this API takes " + RECORD_BYTES_MAX);
         }
+        boolean isSmall = fitsWithAnyCodec(sizeBytes);
+        if (isSmall && isJudgedLikePassed(request.getRecord())) {
+            return Optional.empty();
+        }
         ProducerRecord record = SimpleApiRecordConverter.toSdk(request);
         long timestampMs = record.timestampMs() == ProducerRecord.NOW ? wallMs : record.timestampMs();
-        return delayFault(request.getRecord().getDeliverAtMs(), timestampMs).or(() -> batchFault(record, timestampMs));
+        Optional<Failure> fault =
+                delayFault(request.getRecord().getDeliverAtMs(), timestampMs).or(() -> batchFault(record, timestampMs));
+        if (isSmall && fault.isEmpty()) {
+            passed = request.getRecord();
+        }
+        return fault;
+    }
+
+    /** Of a small record, the rules see only its times and whether it has a key. The lines of a body share those. */
+    private boolean isJudgedLikePassed(NewRecord record) {
+        return passed != null
+                && record.hasKey() == passed.hasKey()
+                && record.getTimestampMs() == passed.getTimestampMs()
+                && record.getDeliverAtMs() == passed.getDeliverAtMs();
+    }
+
+    private boolean fitsWithAnyCodec(long recordBytesMax) {
+        long batchBytesMax = 2 * (BatchHeader.SIZE_BYTES + recordBytesMax) + CODEC_OVERHEAD_BYTES;
+        return batchBytesMax <= Math.min(RECORD_BYTES_MAX, rules.produce().batchBytesMax());
     }
 
     /** Returns true if a record that has passed still does with more headers. Only a large one is checked again. */
     boolean stillFits(PublishOneRequest grown) {
-        long batchBytesMax = BatchHeader.SIZE_BYTES + 2 * sizeBytesMax(grown.getRecord()) + CODEC_OVERHEAD_BYTES;
-        return batchBytesMax <= Math.min(RECORD_BYTES_MAX, rules.produce().batchBytesMax())
-                || fault(grown).isEmpty();
+        return fitsWithAnyCodec(sizeBytesMax(grown.getRecord())) || fault(grown).isEmpty();
     }
 
     /** This is at least the SDK's estimate, which allows three bytes for each character of a header's name. */

@@ -9,7 +9,7 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.TopicWriteRules;
+import io.lograft.broker.cluster.TopicWriteRulesCache;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.console.ConsoleAccessPolicy;
@@ -24,11 +24,9 @@ import io.lograft.broker.rest.RestWriteEndpoints;
 import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.usage.ClientUsageKey;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.DescribeRestListenerResponse;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -94,7 +92,14 @@ public final class RestEndpoint {
                         names::mayRead),
                 others.localCalls(),
                 new RestWriteEndpoints(
-                        new RestRecordValidator(this::rulesOf, session::barrier, schemas, clock), encoders, skipped),
+                        new RestRecordValidator(
+                                new TopicWriteRulesCache(
+                                        session::image, ReplicationStackSettingsFactory.replicaDefaults(config))::of,
+                                session::barrier,
+                                schemas,
+                                clock),
+                        encoders,
+                        skipped),
                 addedRoutes,
                 security.transport().admission().budgets());
         TenantFairSharePool bodies = config.heap().pool(MemoryBudgetCategory.REST_BODIES);
@@ -112,13 +117,6 @@ public final class RestEndpoint {
             throw new PortTakenException("rest", listener, taken);
         }
         LOG.info("records over plain HTTP are served at {}", new HostPort(listener.host(), port.number()));
-    }
-
-    private Optional<TopicWriteRules> rulesOf(String name) {
-        ClusterImage image = session.image();
-        return image.topic(name)
-                .map(topic ->
-                        TopicWriteRules.of(image, topic, ReplicationStackSettingsFactory.replicaDefaults(config)));
     }
 
     /** Returns where the listener is open. Any thread may call this. */
