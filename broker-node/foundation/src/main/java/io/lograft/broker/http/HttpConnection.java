@@ -18,7 +18,6 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -176,7 +175,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
 
     /** Sends a response from any thread. The completion listener runs on the loop. */
     private void send(WebResponse response, String method, boolean isLast) {
-        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        byte[] body = response.content().toByteArray();
         FullHttpResponse message = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()),

@@ -24,7 +24,7 @@ record HttpResponseMemoryLimiter(BrokerResourcePools budgets, HttpApi api, Tenan
      */
     WebResponse count(WebRequest request, WebResponse response) {
         TenantFairSharePool.Lease lease = lease();
-        lease.take(response.body().length());
+        lease.take(response.content().size());
         if (api.carriesRecords() && request.isRead() && !lease.hasRoom(0)) {
             lease.close();
             throw refusal();

@@ -1,5 +1,6 @@
 package io.lograft.broker.http;
 
+import com.google.protobuf.ByteString;
 import io.lograft.model.Failure;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,10 +13,19 @@ import java.util.Optional;
  * @param onEnd runs once on a network loop, when the response is sent or its connection is closed
  */
 public record WebResponse(
-        int status, Map<String, String> headers, String body, Optional<Failure> failure, Runnable onEnd) {
+        int status, Map<String, String> headers, ByteString content, Optional<Failure> failure, Runnable onEnd) {
 
     public static WebResponse of(int status, String contentType, String body) {
-        return new WebResponse(status, Map.of("Content-Type", contentType), body, Optional.empty(), () -> {});
+        return of(status, contentType, ByteString.copyFromUtf8(body));
+    }
+
+    public static WebResponse of(int status, String contentType, ByteString content) {
+        return new WebResponse(status, Map.of("Content-Type", contentType), content, Optional.empty(), () -> {});
+    }
+
+    /** The content, read as UTF-8. */
+    public String body() {
+        return content.toStringUtf8();
     }
 
     /** Returns a plain-text response of one line. */
@@ -35,7 +45,7 @@ public record WebResponse(
     WebResponse with(Map<String, String> added) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.putAll(added);
-        return new WebResponse(status, more, body, failure, onEnd);
+        return new WebResponse(status, more, content, failure, onEnd);
     }
 
     /** Asks for a password if the status is 401. Some clients send theirs only then. */
@@ -45,11 +55,11 @@ public record WebResponse(
 
     /** Marks this response as the report of a failure, and adds the failure's headers. */
     public WebResponse reporting(Failure reported) {
-        return new WebResponse(status, headers, body, Optional.of(reported), onEnd)
+        return new WebResponse(status, headers, content, Optional.of(reported), onEnd)
                 .with(HttpFailures.headers(reported));
     }
 
     WebResponse endingWith(Runnable action) {
-        return new WebResponse(status, headers, body, failure, action);
+        return new WebResponse(status, headers, content, failure, action);
     }
 }

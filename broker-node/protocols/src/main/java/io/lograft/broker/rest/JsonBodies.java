@@ -13,7 +13,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.StringWriter;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -43,13 +43,22 @@ public final class JsonBodies {
     private JsonBodies() {}
 
     public static WebResponse response(int status, JsonText.Writing writing) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+        ByteString.Output bytes = ByteString.newOutput();
+        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
             writing.write(json);
+            json.writeRaw('\n');
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        return WebResponse.of(status, "application/json", text.append('\n').toString());
+        return WebResponse.of(status, "application/json", bytes.toByteString());
+    }
+
+    /** Writes bytes that are one JSON value as they are. The generator must be that of {@link #response}. */
+    static void writeVerbatim(JsonGenerator json, byte[] value) throws IOException {
+        // The empty value gets the separator, and the bytes follow it without becoming a string.
+        json.writeRawValue("");
+        json.flush();
+        ((OutputStream) json.getOutputTarget()).write(value);
     }
 
     /** Removes the byte order mark with which editors on Windows begin a file. */
@@ -164,15 +173,6 @@ public final class JsonBodies {
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
-        }
-    }
-
-    /** Returns true if the text is exactly one JSON value. */
-    static boolean isValue(String text) {
-        try (JsonParser json = FACTORY.createParser(text)) {
-            return json.nextToken() != null && json.skipChildren().nextToken() == null;
-        } catch (IOException malformed) {
-            return false;
         }
     }
 }

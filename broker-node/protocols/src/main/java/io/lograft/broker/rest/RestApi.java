@@ -173,7 +173,7 @@ public final class RestApi implements HttpApi {
                     services,
                     memory::take);
             WebResponse response = route.endpoint().serve(context);
-            meter.sent(response.body().length());
+            meter.sent(response.content().size());
             return response;
         } finally {
             connection.close();

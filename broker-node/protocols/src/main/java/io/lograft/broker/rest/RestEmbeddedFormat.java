@@ -1,6 +1,7 @@
 package io.lograft.broker.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.google.protobuf.ByteString;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.LogRecord;
@@ -26,6 +27,17 @@ public enum RestEmbeddedFormat {
     private static final String WITHOUT_FORMAT = "application/vnd.kafka.v2+json";
 
     private static final int BYTES_PER_CONTROL = 5;
+
+    // The names of a record's fields are encoded once.
+    private static final SerializedString TOPIC = new SerializedString("topic");
+    private static final SerializedString PARTITION = new SerializedString("partition");
+    private static final SerializedString OFFSET = new SerializedString("offset");
+    private static final SerializedString TIMESTAMP = new SerializedString("timestamp");
+    private static final SerializedString HEADERS = new SerializedString("headers");
+    private static final Field KEY = new Field(new SerializedString("key"), new SerializedString("key_format"));
+    private static final Field VALUE = new Field(new SerializedString("value"), new SerializedString("value_format"));
+
+    private record Field(SerializedString name, SerializedString formatName) {}
 
     private final String mediaType;
 
@@ -57,17 +69,22 @@ public enum RestEmbeddedFormat {
 
     void write(JsonGenerator json, LogRecord record) throws IOException {
         json.writeStartObject();
-        json.writeStringField("topic", record.getTopic());
-        json.writeNumberField("partition", record.getPartition());
-        json.writeNumberField("offset", record.getOffset());
-        json.writeNumberField("timestamp", record.getTimestampMs());
-        writePayload(json, "key", record.hasKey() ? record.getKey() : null);
-        writePayload(json, "value", record.hasValue() ? record.getValue() : null);
-        json.writeArrayFieldStart("headers");
+        json.writeFieldName(TOPIC);
+        json.writeString(record.getTopic());
+        json.writeFieldName(PARTITION);
+        json.writeNumber(record.getPartition());
+        json.writeFieldName(OFFSET);
+        json.writeNumber(record.getOffset());
+        json.writeFieldName(TIMESTAMP);
+        json.writeNumber(record.getTimestampMs());
+        writeField(json, KEY, record.hasKey() ? record.getKey() : null, this);
+        writeField(json, VALUE, record.hasValue() ? record.getValue() : null, this);
+        json.writeFieldName(HEADERS);
+        json.writeStartArray();
         for (Header header : record.getHeadersList()) {
             json.writeStartObject();
             json.writeStringField("key", header.getKey());
-            writeString(json, "value", header.hasValue() ? header.getValue() : null);
+            writeField(json, VALUE, header.hasValue() ? header.getValue() : null, this == JSON ? TEXT : this);
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -75,44 +92,45 @@ public enum RestEmbeddedFormat {
     }
 
     /**
-     * Writes a key or value. One that is not JSON is written as a string with a format field, so that no record can
-     * block a reader.
+     * Writes a key or value. One that does not have the wanted format is written as a string with a format field, so
+     * that no record can block a reader.
      */
-    private void writePayload(JsonGenerator json, String name, ByteString bytes) throws IOException {
-        boolean isText = this == JSON && bytes != null && isText(bytes);
-        if (isText && JsonBodies.isValue(bytes.toStringUtf8())) {
-            json.writeFieldName(name);
-            json.writeRawValue(bytes.toStringUtf8());
+    private static void writeField(JsonGenerator json, Field field, ByteString content, RestEmbeddedFormat wanted)
+            throws IOException {
+        json.writeFieldName(field.name());
+        if (content == null) {
+            json.writeNull();
             return;
         }
-        writeString(json, name, bytes);
-        if (isText) {
-            json.writeStringField(name + "_format", "text");
+        byte[] bytes = content.toByteArray();
+        RestEmbeddedFormat used;
+        if (wanted == BINARY || !isText(bytes, content)) {
+            used = BINARY;
+            byte[] encoded = Base64.getEncoder().encode(bytes);
+            json.writeRawUTF8String(encoded, 0, encoded.length);
+        } else if (wanted == JSON && JsonSyntax.isValue(bytes)) {
+            used = JSON;
+            JsonBodies.writeVerbatim(json, bytes);
+        } else {
+            used = TEXT;
+            json.writeUTF8String(bytes, 0, bytes.length);
+        }
+        if (used != wanted) {
+            json.writeFieldName(field.formatName());
+            json.writeString(used == TEXT ? "text" : "binary");
         }
     }
 
     /** JSON takes six bytes for most control characters. So bytes that have many count as binary, although they are UTF-8. */
-    private static boolean isText(ByteString bytes) {
+    private static boolean isText(byte[] bytes, ByteString content) {
         int controlCount = 0;
-        for (ByteString.ByteIterator each = bytes.iterator(); each.hasNext(); ) {
-            byte next = each.nextByte();
-            if (next >= 0 && next < ' ' && next != '\t' && next != '\n' && next != '\r') {
-                controlCount++;
+        boolean isAscii = true;
+        for (byte next : bytes) {
+            if (next < ' ') {
+                isAscii &= next >= 0;
+                controlCount += next >= 0 && next != '\t' && next != '\n' && next != '\r' ? 1 : 0;
             }
         }
-        return controlCount <= bytes.size() / BYTES_PER_CONTROL && bytes.isValidUtf8();
-    }
-
-    private void writeString(JsonGenerator json, String name, ByteString bytes) throws IOException {
-        if (bytes == null) {
-            json.writeNullField(name);
-        } else if (this != BINARY && isText(bytes)) {
-            json.writeStringField(name, bytes.toStringUtf8());
-        } else {
-            json.writeStringField(name, Base64.getEncoder().encodeToString(bytes.toByteArray()));
-            if (this != BINARY) {
-                json.writeStringField(name + "_format", "binary");
-            }
-        }
+        return controlCount <= bytes.length / BYTES_PER_CONTROL && (isAscii || content.isValidUtf8());
     }
 }
