@@ -145,6 +145,15 @@ public final class Lograft implements AutoCloseable {
         new BlockingOffsetLookup(session, options.requestTimeout().toMillis()).awaitFirstView();
     }
 
+    /**
+     * Waits until the client knows this partition. Throws {@link LograftException} with UNKNOWN_TOPIC or
+     * UNKNOWN_PARTITION if it does not exist, which the offset lookups of {@link Admin} would report as a timeout.
+     */
+    public void awaitPartition(TopicPartition partition) {
+        checkOpen();
+        new BlockingOffsetLookup(session, options.requestTimeout().toMillis()).checkExists(partition);
+    }
+
     /** Creates a producer with the safe defaults: idempotent, with acks from all in-sync replicas. */
     public Producer producer() {
         return producer(ProducerOptions.defaults());

@@ -39,6 +39,7 @@ import io.lograft.broker.controller.BrokerLivenessSettings;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LocalBrokerInfo;
+import io.lograft.broker.gateway.read.NearestReplicaSource;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LogDirectoryAdminHandler;
@@ -166,7 +167,15 @@ public final class BrokerNode implements AutoCloseable {
         partitions = new ProduceAndFetchServices(
                 parts, loops, hooks::tieredBatches, hooks::tieredTimes, hooks::produceValidation);
         CoordinatorServices coordinators = new CoordinatorServices(parts, partitions);
-        EmbeddedClientWiring ownClients = new EmbeddedClientWiring(parts, security, this::ownAddress);
+        EmbeddedClientWiring ownClients = new EmbeddedClientWiring(
+                parts,
+                security,
+                new NearestReplicaSource(
+                        parts.state(),
+                        partitions.reader(),
+                        metrics,
+                        parts.peers().forReads()),
+                this::ownAddress);
         options.addTo(new BrokerCore(
                 parts,
                 partitions,

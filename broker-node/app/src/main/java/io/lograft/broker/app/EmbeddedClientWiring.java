@@ -13,6 +13,7 @@ import io.lograft.broker.console.ConsoleHandler;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
+import io.lograft.broker.gateway.read.BatchSource;
 import io.lograft.metadata.control.BrokerSettings;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import java.util.function.Consumer;
@@ -22,11 +23,14 @@ import java.util.function.Supplier;
 final class EmbeddedClientWiring {
     private final GrpcServiceFactory.Parts parts;
     private final SecurityWiring security;
+    private final BatchSource batches;
     private final EmbeddedClientFactory clients;
     private final EmbeddedConsumerMemoryBudget readBudget;
 
     /** {@code ownAddress} returns the address of the broker's gRPC listener, once that is open. */
-    EmbeddedClientWiring(GrpcServiceFactory.Parts parts, SecurityWiring security, Supplier<String> ownAddress) {
+    EmbeddedClientWiring(
+            GrpcServiceFactory.Parts parts, SecurityWiring security, BatchSource batches, Supplier<String> ownAddress) {
+        this.batches = batches;
         this.parts = parts;
         this.security = security;
         clients = new EmbeddedClientFactory(
@@ -52,6 +56,7 @@ final class EmbeddedClientWiring {
         BrokerSettings settings = parts.settings().atStart();
         LogServiceApi service = new LogServiceApi(
                 clients,
+                batches,
                 hooks.simpleApiQueues(),
                 security.renewalTickets().renewerWith(parts.peers()),
                 limits(settings),

@@ -28,6 +28,9 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     /** Null until they are needed. */
     private PeerChannels copies;
 
+    /** Null until they are needed. */
+    private PeerChannels reads;
+
     /**
      * Opens nothing yet.
      *
@@ -61,6 +64,14 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
         return copies;
     }
 
+    /** Channels for reads on behalf of clients, which must not delay replication. They close with these. */
+    public synchronized PeerChannels forReads() {
+        if (reads == null) {
+            reads = new PeerChannels(dialer, clusterId, addresses);
+        }
+        return reads;
+    }
+
     @Override
     public synchronized Optional<ManagedChannel> channelTo(BrokerId broker) {
         Optional<InetSocketAddress> address = addresses.apply(broker);
@@ -86,6 +97,9 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
         peers.clear();
         if (copies != null) {
             copies.close();
+        }
+        if (reads != null) {
+            reads.close();
         }
     }
 }

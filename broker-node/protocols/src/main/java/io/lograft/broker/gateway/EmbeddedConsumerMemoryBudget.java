@@ -49,6 +49,10 @@ public final class EmbeddedConsumerMemoryBudget {
             this.lease = budgets.reading().lease(tenant);
         }
 
+        Tenant tenant() {
+            return tenant;
+        }
+
         void reportCredit(long bytes) {
             isOutOfCredit = bytes <= 0;
             if (bytes > creditBytesMax) {

@@ -4,34 +4,29 @@ import io.lograft.broker.access.RenewableCaller;
 import io.lograft.broker.budget.HeapAccount;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantByteBudget;
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.gateway.read.BatchSource;
 import io.lograft.broker.usage.UnservedRequestTracker;
-import io.lograft.client.Consumer;
-import io.lograft.client.ConsumerOptions;
-import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
-import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
-import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.TransactRequest;
 import io.lograft.proto.v1.TransactResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -39,18 +34,14 @@ import java.util.stream.IntStream;
  * connects to this broker on first use, and finds leaders like any client.
  *
  * <p>A client that supplies a producer name, to avoid duplicates across its restarts, gets its own producer. Writes
- * without a name share producers, and therefore batches. Each read has its own consumer.
+ * without a name share producers, and therefore batches. Each stream that reads has its own
+ * consumer. A single read needs none; see {@link FetchOneReader}.
  */
 final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
     /** Short, to refuse a missing topic soon. A busy broker may need longer to connect to itself, so writers await that first. */
     private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(2);
-
-    private static final long PREFETCH_BYTES = 1 << 20;
-    private static final long ARRIVAL_MS_MAX = 5_000;
-    private static final long POLL_MS_MAX = 200;
-    private static final long NANOS_PER_MS = 1_000_000;
 
     private static final int STREAM_BYTES_MAX = 48 << 20;
     private static final ProducerOptions OPTIONS = options().build();
@@ -68,6 +59,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private final Lazy<Connection> connection;
     private final SimpleApiTransactionRunnerCache runners;
     private final ForwardedRequestTracker forwarded;
+    private final FetchOneReader reads;
     private final String rack;
     private volatile boolean isClosed;
 
@@ -75,7 +67,8 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     private record Connection(Lograft cluster, Producer producer, Producer streams) {}
 
     /** Will connect to this broker's own address, {@code host:port}. */
-    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients, UnservedRequestTracker unserved, HeapAccount heap) {
+    EmbeddedSdkSimpleApiBackend(
+            EmbeddedClientFactory clients, BatchSource batches, UnservedRequestTracker unserved, HeapAccount heap) {
         this.heap = heap;
         this.streamBytes = TenantByteBudget.countingOnlyWaits(STREAM_BYTES_MAX, heap);
         this.forwarded = new ForwardedRequestTracker(unserved);
@@ -84,6 +77,25 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
         this.runners = new SimpleApiTransactionRunnerCache(
                 id -> new SimpleApiTransactionRunner(connection.value().cluster(), id, OPTIONS));
+        this.reads = new FetchOneReader(new SdkOffsets(), batches, forwarded, Clock.SYSTEM);
+    }
+
+    private final class SdkOffsets implements FetchOneReader.Offsets {
+        @Override
+        public long logStart(TopicPartition partition) {
+            return adminFor(partition).beginningOffsets(List.of(partition)).get(partition);
+        }
+
+        @Override
+        public long end(TopicPartition partition, Isolation isolation) {
+            return adminFor(partition).endOffsets(List.of(partition), isolation).get(partition);
+        }
+
+        private Admin adminFor(TopicPartition partition) {
+            Lograft cluster = connection.value().cluster();
+            cluster.awaitPartition(partition);
+            return cluster.admin();
+        }
     }
 
     private static ProducerOptions.Builder options() {
@@ -198,84 +210,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     public Read read(
             TopicPartition partition, long offset, Limits limits, EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
         checkOpen();
-        ConsumerOptions options = ConsumerOptions.builder()
-                .offsetReset(OffsetReset.ERROR)
-                .prefetchBytes(PREFETCH_BYTES)
-                .pollRecordsMax(limits.recordsMax())
-                .isolation(limits.isolation())
-                .rack(rack)
-                .build();
-        try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
-            List<TopicPartition> only = List.of(partition);
-            long logStart = forwarded
-                    .lookUp(partition, () -> consumer.beginningOffsets(only))
-                    .get(partition);
-            long end = consumer.endOffsets(only).get(partition);
-            // An offset behind the start of an open transaction exists, and its reader waits for that transaction.
-            long last = offset <= end ? end : highWatermark(partition);
-            if (offset < logStart || offset > last) {
-                String range =
-                        "partition " + partition + " has offsets " + logStart + " to " + last + ", not " + offset;
-                throw new LograftException(new Failure(ErrorCode.OFFSET_OUT_OF_RANGE, range)
-                        .withDetail(Failure.LOG_START_OFFSET, logStart)
-                        .withDetail(Failure.END_OFFSET, end));
-            }
-            long waitMs = offset < end ? Math.max(limits.waitMsMax(), ARRIVAL_MS_MAX) : limits.waitMsMax();
-            if (waitMs == 0) {
-                return new Read(List.of(), end, logStart, offset);
-            }
-            consumer.assign(partition);
-            consumer.seek(partition, offset);
-            // Nothing but markers and aborted records may be left, and then only the client's own wait counts.
-            long clientsDeadlineNs = System.nanoTime() + limits.waitMsMax() * NANOS_PER_MS;
-            List<LogRecord> records = poll(
-                    consumer,
-                    limits,
-                    waitMs,
-                    () -> (consumer.position(partition) >= end
-                                    || consumer.readFailure(partition).isPresent())
-                            && System.nanoTime() - clientsDeadlineNs >= 0);
-            Optional<LograftException> failure = consumer.readFailure(partition);
-            if (records.isEmpty() && failure.isPresent()) {
-                forwarded.readFails(partition, failure.get());
-                throw failure.get();
-            }
-            if (records.isEmpty() && memory.refusal().isPresent()) {
-                throw new LograftException(memory.refusal().get());
-            }
-            long nextOffset = records.isEmpty() ? consumer.position(partition) : 0;
-            return new Read(records, Math.max(end, consumer.lastKnownHighWatermark(partition)), logStart, nextOffset);
-        }
-    }
-
-    private long highWatermark(TopicPartition partition) {
-        return connection
-                .value()
-                .cluster()
-                .admin()
-                .endOffsets(List.of(partition), Isolation.UNCOMMITTED)
-                .get(partition);
-    }
-
-    /** Waits for the first records, and takes all that came with them. */
-    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs, BooleanSupplier isOver) {
-        long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
-        List<LogRecord> records = new ArrayList<>();
-        long sizeBytes = 0;
-        long leftNs = waitMs * NANOS_PER_MS;
-        while (records.isEmpty() && leftNs > 0 && !isClosed) {
-            long pollNs = Math.min(leftNs, POLL_MS_MAX * NANOS_PER_MS);
-            for (ConsumerRecord record : consumer.poll(Duration.ofNanos(pollNs))) {
-                LogRecord plain = SimpleApiRecordConverter.fromSdk(record);
-                sizeBytes += plain.getSerializedSize();
-                if (!records.isEmpty() && sizeBytes > limits.sizeBytesMax()) {
-                    return records;
-                }
-                records.add(plain);
-            }
-            leftNs = isOver.getAsBoolean() ? 0 : deadlineNs - System.nanoTime();
-        }
-        return records;
+        return reads.read(partition, offset, limits, memory);
     }
 
     private void checkOpen() {
@@ -287,6 +222,7 @@ final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
     @Override
     public void close() {
         isClosed = true;
+        reads.close();
         connection.ifCreated().ifPresent(created -> {
             created.producer().close(Duration.ZERO);
             created.streams().close(Duration.ZERO);

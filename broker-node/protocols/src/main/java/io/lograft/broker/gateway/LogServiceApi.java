@@ -11,12 +11,14 @@ import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.OverloadLimitName;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.gateway.read.BatchSource;
 import io.lograft.broker.transport.CredentialRenewer;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.FetchOneResponse;
@@ -46,6 +48,7 @@ import io.lograft.wire.WireIsolation;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -100,6 +103,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      */
     public LogServiceApi(
             EmbeddedClientFactory clients,
+            BatchSource batches,
             Optional<Function<SimpleApiQueues.Clients, SimpleApiQueues>> queues,
             CredentialRenewer renewer,
             SimpleApiLimits limits,
@@ -110,7 +114,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this(
                 queues,
                 new EmbeddedSdkSimpleApiBackend(
-                        clients, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
+                        clients, batches, unserved, budgets.heap().account(MemoryBudgetCategory.QUEUED_REQUESTS)),
                 renewer,
                 limits,
                 budgets,
@@ -431,29 +435,32 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             response.onError(queued.refusal());
             return;
         }
-        Runnable serving = () -> {
-            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
-                answer(topic, response, () -> work.apply(memory));
+        EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant);
+        AtomicReference<Runnable> answer = new AtomicReference<>(() -> {});
+        // The answer is sent once the slot is free, because the client may make its next call at once.
+        Runnable afterwards = () -> {
+            queued.close();
+            try (memory) {
+                answer.get().run();
             }
         };
-        executor.run(tenant, serving, queued::close).ifPresent(response::onError);
+        executor.run(tenant, () -> answer.set(prepareAnswer(topic, response, () -> work.apply(memory))), afterwards)
+                .ifPresent(response::onError);
     }
 
-    private static <R> void answer(String topic, StreamObserver<R> response, Supplier<R> work) {
-        R answer;
+    /** Does the work, and returns the action that sends its outcome. */
+    private static <R> Runnable prepareAnswer(String topic, StreamObserver<R> response, Supplier<R> work) {
         try {
-            answer = work.get();
+            R answer = work.get();
+            return () -> GrpcUnaryResponder.respond(response, answer);
         } catch (LograftException e) {
-            response.onError(GrpcErrors.exception(
-                    topic.isEmpty() ? e.failure() : e.failure().withDetail("topic", topic)));
-            return;
+            Failure failure = topic.isEmpty() ? e.failure() : e.failure().withDetail("topic", topic);
+            return () -> response.onError(GrpcErrors.exception(failure));
         } catch (RuntimeException e) {
             // A failure of the embedded client must not stop the broker, whose state it does not affect.
             LOG.error("a call of LogService about topic {} failed", topic, e);
-            GrpcUnaryResponder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
-            return;
+            return () -> GrpcUnaryResponder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
         }
-        GrpcUnaryResponder.respond(response, answer);
     }
 
     /** Ends the embedded client; calls that wait end soon. */

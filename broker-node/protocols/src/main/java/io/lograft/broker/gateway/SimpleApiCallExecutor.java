@@ -43,7 +43,7 @@ final class SimpleApiCallExecutor implements AutoCloseable {
         account.count(() -> slots.held() * callBytes);
     }
 
-    /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases. */
+    /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases, without the slot. */
     Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
         TenantFairSharePool.Lease slot = slots.lease(tenant);
         if (!heap.takesSessionBeside(slot.heldByTenant())) {

@@ -14,11 +14,13 @@ import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
+import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordHeader;
 import io.lograft.wire.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Converts between the SDK's records and the protobuf records of the simple API. Pure. */
@@ -69,7 +71,28 @@ public final class SimpleApiRecordConverter {
         if (record.hasValue()) {
             plain.setValue(shared(record.valueBuffer()));
         }
-        for (RecordHeader header : record.headers()) {
+        return withHeaders(plain, record.headers());
+    }
+
+    /** Converts a record of a batch, without copying its key and value. */
+    static LogRecord fromBatch(TopicPartition partition, DecodedRecord record) {
+        LogRecord.Builder plain = LogRecord.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setOffset(record.offset())
+                .setTimestampMs(record.timestampMs());
+        if (record.hasKey()) {
+            plain.setKey(UnsafeByteOperations.unsafeWrap(record.array(), record.keyPosition(), record.keySizeBytes()));
+        }
+        if (record.hasValue()) {
+            plain.setValue(
+                    UnsafeByteOperations.unsafeWrap(record.array(), record.valuePosition(), record.valueSizeBytes()));
+        }
+        return withHeaders(plain, record.headers());
+    }
+
+    private static LogRecord withHeaders(LogRecord.Builder plain, List<RecordHeader> headers) {
+        for (RecordHeader header : headers) {
             Header.Builder one = Header.newBuilder().setKey(header.key());
             if (header.value() != null) {
                 one.setValue(ByteString.copyFrom(header.value()));

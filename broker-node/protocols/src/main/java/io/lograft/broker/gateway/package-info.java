@@ -4,6 +4,7 @@
  *
  * <p>{@link io.lograft.broker.gateway.LogServiceApi} is the gRPC service. It reaches the leaders through the Java SDK,
  * as a client of the local broker. The gRPC callbacks validate and delegate. Blocking work runs on a bounded number of
- * virtual threads. May use the SDK, the wire mapping and {@code concurrent}, and nothing else of the broker.
+ * virtual threads. May use the SDK, the wire mapping and {@code concurrent}. It reaches a replica without the SDK only
+ * through {@code gateway.read}.
  */
 package io.lograft.broker.gateway;

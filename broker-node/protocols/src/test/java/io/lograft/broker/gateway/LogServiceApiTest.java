@@ -203,6 +203,21 @@ class LogServiceApiTest {
     }
 
     @Test
+    void aCallThatFollowsAnAnswerAtOnceFindsItsSlotFree() {
+        api.limitTo(new SimpleApiLimits(1, 1, 1, 1));
+        gateway.hold = new CountDownLatch(1);
+        PublishOneRequest request =
+                PublishOneRequest.newBuilder().setTopic("t").setRecord(RECORD).build();
+        Reply<PublishOneResponse> first = new Reply<>();
+        api.publishOne(request, first);
+        CompletableFuture<PublishOneResponse> second = first.done.thenCompose(answer -> publish(request));
+
+        gateway.hold.countDown();
+
+        assertThat(second.join().getOffset()).isEqualTo(41);
+    }
+
+    @Test
     void aStreamOfRecordsIsAnswered() {
         FakeCall<PublishResponse> call = new FakeCall<>();
         StreamObserver<PublishRequest> requests = api.publish(call);

@@ -66,6 +66,9 @@ public final class LogServiceFuzz {
     private static EmbeddedSdkSimpleApiBackend connected() {
         EmbeddedSdkSimpleApiBackend sdk = new EmbeddedSdkSimpleApiBackend(
                 new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""),
+                (request, timeLeftMs) -> {
+                    throw new AssertionError("no partition is read here");
+                },
                 new UnservedRequestTracker(() -> 0),
                 HeapAccount.NONE);
         sdk.writer("", Optional.empty(), Tenant.UNKNOWN).close();
