@@ -9,10 +9,12 @@ import io.lograft.model.Failure;
 import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -90,23 +92,45 @@ final class RestRawBodyParser {
         if (isBinary && !records.skipsRefused()) {
             throw HttpFailures.refusal(415, NOT_LINES_MESSAGE);
         }
-        ByteString.ByteIterator bytes = body.iterator();
-        for (int start = 0; start < body.size(); ) {
-            int end = start;
-            while (bytes.hasNext() && bytes.nextByte() != '\n') {
-                end++;
-            }
-            boolean hasReturn = end > start && body.byteAt(end - 1) == '\r';
-            ByteString line = body.substring(start, hasReturn ? end - 1 : end);
-            start = end + 1;
+        forEachLine(body, line -> {
             if (ignoresBlank && isBlank(line)) {
-                continue;
+                return;
             }
             records.add(withValue(shared, line));
             if (isBinary && (!line.isValidUtf8() || line.toStringUtf8().indexOf(0) >= 0)) {
                 records.refuse(records.size() - 1, new Failure(ErrorCode.INVALID_REQUEST, NOT_LINES_MESSAGE));
             }
+        });
+    }
+
+    /** Searches the pieces in which the body has arrived, because its iterator takes two calls for each byte. */
+    private static void forEachLine(ByteString body, Consumer<ByteString> onLine) {
+        int start = 0;
+        int pieceStart = 0;
+        for (ByteBuffer piece : body.asReadOnlyByteBufferList()) {
+            for (int at = lineEnd(piece, piece.position()); at < piece.limit(); at = lineEnd(piece, at + 1)) {
+                int end = pieceStart + at - piece.position();
+                onLine.accept(withoutReturn(body.substring(start, end)));
+                start = end + 1;
+            }
+            pieceStart += piece.remaining();
         }
+        if (start < body.size()) {
+            onLine.accept(withoutReturn(body.substring(start)));
+        }
+    }
+
+    /** Returns the position of the next line feed, or the limit of the piece. */
+    private static int lineEnd(ByteBuffer piece, int from) {
+        int at = from;
+        while (at < piece.limit() && piece.get(at) != '\n') {
+            at++;
+        }
+        return at;
+    }
+
+    private static ByteString withoutReturn(ByteString line) {
+        return !line.isEmpty() && line.byteAt(line.size() - 1) == '\r' ? line.substring(0, line.size() - 1) : line;
     }
 
     private static boolean isBlank(ByteString line) {

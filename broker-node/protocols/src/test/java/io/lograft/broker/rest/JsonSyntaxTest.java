@@ -29,7 +29,7 @@ final class JsonSyntaxTest {
                 String rest = value.substring(Math.min(at + 1, value.length()));
                 assertSameAnswer(head);
                 assertSameAnswer(head + rest);
-                for (char sign : SIGNS.toCharArray()) {
+                for (String sign : SIGNS.chars().mapToObj(Character::toString).toList()) {
                     assertSameAnswer(head + sign + rest);
                     assertSameAnswer(head + sign + value.substring(at));
                 }

@@ -49,6 +49,19 @@ final class RestBodyFormsTest extends RestApiRig {
     }
 
     @Test
+    void aLineMaySpanThePiecesInWhichItsBodyHasArrived() {
+        String a = "a".repeat(200);
+        ByteString body = ByteString.copyFromUtf8("1\n" + a)
+                .concat(ByteString.copyFromUtf8(a + "\r"))
+                .concat(ByteString.copyFromUtf8("skipped\n2\n" + a).substring("skipped".length()));
+        assertThat(body.asReadOnlyByteBufferList()).hasSize(3);
+
+        ask(POST + "?split=lines", body);
+
+        assertThat(values()).containsExactly("1", a + a, "2", a);
+    }
+
+    @Test
     void aMalformedArrayWritesNothing() {
         assertRefused(ask(POST + "?split=elements", "[1,{'a':2}"), 400, "malformed at line 1");
     }
