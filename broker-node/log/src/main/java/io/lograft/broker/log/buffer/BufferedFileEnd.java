@@ -183,21 +183,19 @@ final class BufferedFileEnd {
             return true;
         }
         writeThroughCache(from);
+        // A failed write may spoil the part of its first page that the file has already.
+        rewriteFrom(from);
         boolean isWritten = reservation.writeDirectly(from, slices(from, to));
         if (isWritten) {
             writtenUpTo(to);
         } else {
-            // The failed write may have spoilt the part of its first page that the file had already.
-            writeThroughCache(from, to);
+            writeThroughCache(to);
         }
         return isWritten;
     }
 
-    private void writeThroughCache(long end) throws IOException {
-        writeThroughCache(written(), end);
-    }
-
-    private void writeThroughCache(long from, long to) throws IOException {
+    private void writeThroughCache(long to) throws IOException {
+        long from = written();
         if (from >= to) {
             return;
         }
@@ -270,6 +268,10 @@ final class BufferedFileEnd {
 
     private synchronized void writtenUpTo(long position) {
         buffer.writtenUpTo(position);
+    }
+
+    private synchronized void rewriteFrom(long position) {
+        buffer.rewriteFrom(position);
     }
 
     private synchronized void clear() {

@@ -23,7 +23,8 @@ final class WriteBuffer {
     /** Cover the range from {@code start} to {@code end} without a gap. */
     private final List<ByteBuffer> chunks = new ArrayList<>();
 
-    // Positions in the file: start <= written <= end. They are equal in an empty buffer, and otherwise only grow.
+    // Positions in the file: start <= written <= end. They are equal in an empty buffer, and otherwise only grow,
+    // except for a rewrite.
     private long start;
     private long written;
     private long end;
@@ -119,6 +120,13 @@ final class WriteBuffer {
         }
         Check.atMost(start, written, "the start of a write buffer, against its written position");
         Check.atMost(chunkIndex(end - 1) + 1, chunks.size(), "the chunks that a write buffer needs");
+    }
+
+    /** Counts the bytes from this position on as not written, although the file has had them. */
+    void rewriteFrom(long position) {
+        Check.atMost(start, position, "the start of a write buffer, against the position to rewrite from");
+        Check.atMost(position, written, "the position to rewrite from, against the written one");
+        written = position;
     }
 
     /** Returns all chunks to the pool. */

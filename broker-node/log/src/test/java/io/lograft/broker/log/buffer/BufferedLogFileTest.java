@@ -12,6 +12,7 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.FileSystemKind;
+import io.lograft.broker.log.io.LogFile;
 import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -199,6 +200,28 @@ final class BufferedLogFileTest {
             }
         }
         return size;
+    }
+
+    @Test
+    void aPageThatAFailedDirectWriteHasSpoiltIsWrittenAgainAfterTheFallbackFailsToo() throws IOException {
+        FaultyFileStore disk = new FaultyFileStore();
+        open(FileSystemKind.refusingDirectWrites(disk));
+        byte[] expected = new byte[MIB / 2];
+        Random random = new Random(1);
+        file.reserve(pool, MIB);
+        file.append(0, fill(random, expected, 0, 100), Route.DIRECT);
+        file.force();
+        file.append(100, fill(random, expected, 100, expected.length - 100), Route.DIRECT);
+
+        // The second operation is the fallback. This disk does half of a failed write, which a real one need not.
+        disk.failAt(2, FaultyFileStore.Fault.IO_ERROR);
+        assertThatThrownBy(file::force).isInstanceOf(IOException.class);
+        try (LogFile plain = disk.open(NAME, FileStore.OpenMode.WRITE)) {
+            plain.write(0, ByteBuffer.allocate(100));
+        }
+        file.close();
+
+        assertThat(Arrays.mismatch(AtomicFileIo.read(disk, NAME), expected)).isNegative();
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Stores on real files whose platform or file system lacks a call, and the one in memory. */
 public enum FileSystemKind {
@@ -47,13 +48,22 @@ public enum FileSystemKind {
 
     /** Returns a store that runs a task before each direct write. */
     public static FileStore withHookInDirectWrites(FileStore files, Runnable hook) {
+        return withReservations(files, real -> withHook(real, hook));
+    }
+
+    /** Returns a store like {@link #WITHOUT_DIRECT_WRITES} on these files. */
+    public static FileStore refusingDirectWrites(FileStore files) {
+        return withReservations(files, FileSystemKind::withoutDirectWrites);
+    }
+
+    private static FileStore withReservations(FileStore files, UnaryOperator<FileReservation> change) {
         return new ForwardingStore(files) {
             @Override
             public LogFile open(String path, OpenMode mode) throws IOException {
                 return new ForwardingFile(super.open(path, mode)) {
                     @Override
                     public Optional<FileReservation> openReservation() throws IOException {
-                        return super.openReservation().map(real -> withHook(real, hook));
+                        return super.openReservation().map(change);
                     }
                 };
             }
