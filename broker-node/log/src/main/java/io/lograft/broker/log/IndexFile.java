@@ -4,6 +4,8 @@ import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A segment's index file, with fixed-size entries sorted by key: either the offset index (relative offset, position) or
@@ -21,6 +23,9 @@ final class IndexFile {
 
     private static final int PENDING_ENTRIES_FIRST = 32;
     private static final int PENDING_ENTRIES_MAX = 512;
+    /** A read of so many bytes costs little more than that of one entry. */
+    private static final int BLOCK_BYTES = 4 << 10;
+
     private static final byte[] NO_ENTRIES = new byte[0];
 
     private final LogFile file;
@@ -153,6 +158,9 @@ final class IndexFile {
         return new View(file, entryBytes, writtenCount, pending, pendingCount);
     }
 
+    /** An entry, as {@link View#key} and {@link View#value} return it. */
+    record Entry(long key, int value) {}
+
     /** The readers' view of the index at one moment. */
     static final class View {
         private final LogFile file;
@@ -175,14 +183,27 @@ final class IndexFile {
 
         /** The leading number of an entry: relative offset or timestamp. */
         long key(int entry) throws IOException {
-            ByteBuffer bytes = entry(entry);
-            return entryBytes == TIME_ENTRY_BYTES ? bytes.getLong(bytes.position()) : bytes.getInt(bytes.position());
+            return keyAt(entries(entry, 1), 0);
+        }
+
+        private long keyAt(ByteBuffer entries, int index) {
+            return entryBytes == TIME_ENTRY_BYTES
+                    ? entries.getLong(index * entryBytes)
+                    : entries.getInt(index * entryBytes);
         }
 
         /** Returns an entry's value: a position or a relative offset. */
         int value(int entry) throws IOException {
-            ByteBuffer bytes = entry(entry);
-            return bytes.getInt(bytes.limit() - 4);
+            return entries(entry, 1).getInt(entryBytes - Integer.BYTES);
+        }
+
+        /** Returns up to so many entries from this one on, with one read. */
+        List<Entry> read(int first, int countMax) throws IOException {
+            int count = Math.min(countMax, count() - first);
+            ByteBuffer bytes = entries(first, count);
+            return IntStream.range(0, count)
+                    .mapToObj(i -> new Entry(keyAt(bytes, i), bytes.getInt((i + 1) * entryBytes - Integer.BYTES)))
+                    .toList();
         }
 
         /** Whether exactly this many entries are of offsets below this relative one. */
@@ -197,16 +218,18 @@ final class IndexFile {
             return entryBytes == TIME_ENTRY_BYTES ? value(entry) : (int) key(entry);
         }
 
-        private ByteBuffer entry(int entry) throws IOException {
-            if (entry >= writtenCount) {
-                return ByteBuffer.wrap(pending, (entry - writtenCount) * entryBytes, entryBytes);
+        private ByteBuffer entries(int first, int count) throws IOException {
+            if (first >= writtenCount) {
+                return ByteBuffer.wrap(pending).slice((first - writtenCount) * entryBytes, count * entryBytes);
             }
-            ByteBuffer bytes = ByteBuffer.allocate(entryBytes);
-            int count = file.read(bytes, (long) entry * entryBytes);
-            if (count < entryBytes) {
-                throw new CorruptLogException(file.path(), (long) entry * entryBytes, -1, "the index ends early");
+            int fileBytes = Math.min(count, writtenCount - first) * entryBytes;
+            ByteBuffer bytes = ByteBuffer.allocate(count * entryBytes).limit(fileBytes);
+            long position = (long) first * entryBytes;
+            int readBytes = file.read(bytes, position);
+            if (readBytes < fileBytes) {
+                throw new CorruptLogException(file.path(), position + readBytes, -1, "the index ends early");
             }
-            return bytes.flip();
+            return bytes.clear().put(fileBytes, pending, 0, bytes.capacity() - fileBytes);
         }
 
         /** Copies the entries from this one on into memory, so that they outlast a rebuild of the index. */
@@ -254,9 +277,15 @@ final class IndexFile {
         int floor(long key) throws IOException {
             int low = 0;
             int high = count() - 1;
+            ByteBuffer block = null;
+            int blockStart = 0;
             while (low <= high) {
+                if (block == null && high - low < BLOCK_BYTES / entryBytes) {
+                    block = entries(low, high - low + 1);
+                    blockStart = low;
+                }
                 int middle = (low + high) >>> 1;
-                if (key(middle) <= key) {
+                if ((block == null ? key(middle) : keyAt(block, middle - blockStart)) <= key) {
                     low = middle + 1;
                 } else {
                     high = middle - 1;

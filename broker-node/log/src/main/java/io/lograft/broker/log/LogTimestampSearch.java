@@ -16,9 +16,9 @@ import java.util.Optional;
  * Finds records by timestamp in a partition's log, between the log start and a given end offset. Each instance runs one
  * search over one {@code LogView}, on one thread.
  *
- * <p>The time index only suggests where to begin scanning. Every scanned batch is verified, and index entries that
- * contradict each other or the batches are ignored. So a damaged index entry causes a scan of the whole segment or an
- * error, but never a wrong result.
+ * <p>The time index only suggests where to begin scanning, and entries that contradict each other or the batches are
+ * ignored. A batch is skipped without its checksum only if both its header and the index say that it is too old. So a
+ * damaged entry or header causes a scan of the whole segment or an error, but never a wrong result.
  */
 final class LogTimestampSearch {
     private final LogView view;
@@ -94,7 +94,7 @@ final class LogTimestampSearch {
     }
 
     private Optional<OffsetAndTime> firstIn(SegmentView segment, long timestampMs) throws IOException {
-        Walk walk = new Walk(segment, walkFrom(segment, entryBelow(segment, timestampMs)));
+        Walk walk = walkFrom(segment, entryBelow(segment, timestampMs), timestampMs);
         while (walk.next()) {
             if (walk.header().maxTimestampMs() >= timestampMs) {
                 List<OffsetAndTime> found = new ArrayList<>(1);
@@ -147,14 +147,14 @@ final class LogTimestampSearch {
         // too.
         int entry = lastEntryBelowEnd(segment);
         if (entry > 0) {
-            var late = greatestFrom(segment, walkFrom(segment, entry));
+            var late = greatestOf(walkFrom(segment, entry, Long.MIN_VALUE));
             boolean isDecided = late.isPresent()
                     && late.get().timestampMs() >= segment.times().key(entry);
             if (isDecided) {
                 return late;
             }
         }
-        return greatestFrom(segment, segment.baseOffset());
+        return greatestOf(new Walk(segment));
     }
 
     private int lastEntryBelowEnd(SegmentView segment) throws IOException {
@@ -171,9 +171,8 @@ final class LogTimestampSearch {
         return high;
     }
 
-    private Optional<OffsetAndTime> greatestFrom(SegmentView segment, long from) throws IOException {
+    private Optional<OffsetAndTime> greatestOf(Walk walk) throws IOException {
         Optional<OffsetAndTime> best = Optional.empty();
-        Walk walk = new Walk(segment, from);
         while (walk.next()) {
             if (best.isEmpty() || walk.header().maxTimestampMs() > best.get().timestampMs()) {
                 List<Optional<OffsetAndTime>> greatest = new ArrayList<>(List.of(best));
@@ -197,55 +196,90 @@ final class LogTimestampSearch {
     }
 
     /**
-     * Returns a safe offset from which to scan for an index entry. That is the previous entry's offset if the two are
-     * consistent and its batch has the indexed time, or else the segment's start. If one of the two is damaged, either
-     * the other suffices or they are inconsistent.
+     * Returns a walk from a safe offset for an index entry. That is the previous entry's offset if the two are consistent
+     * and its batch has the indexed time, or else the segment's start. If one of the two is damaged, either the other
+     * suffices or they are inconsistent.
+     *
+     * @param wantedMs the walk may leave out batches that are older
      */
-    private static long walkFrom(SegmentView segment, int entry) throws IOException {
+    private Walk walkFrom(SegmentView segment, int entry, long wantedMs) throws IOException {
         if (entry < 1) {
-            return segment.baseOffset();
+            return new Walk(segment);
         }
-        IndexFile.View times = segment.times();
-        long beforeMs = times.key(entry - 1);
-        long before = segment.baseOffset() + times.value(entry - 1);
-        long offset = segment.baseOffset() + times.value(entry);
-        boolean isAscending = beforeMs < times.key(entry)
+        List<IndexFile.Entry> entries = segment.times().read(entry - 1, 3);
+        long beforeMs = entries.getFirst().key();
+        long before = segment.baseOffset() + entries.getFirst().value();
+        long offset = segment.baseOffset() + entries.get(1).value();
+        boolean isAscending = beforeMs < entries.get(1).key()
                 && segment.baseOffset() <= before
                 && before < offset
                 && offset < segment.nextOffset();
         if (!isAscending) {
-            return segment.baseOffset();
+            return new Walk(segment);
         }
         SegmentBatchScanner scanner = segment.seek(before);
-        scanner.requireChecksum();
-        return scanner.header().maxTimestampMs() == beforeMs ? before : segment.baseOffset();
+        if (scanner.header().maxTimestampMs() != beforeMs) {
+            return new Walk(segment);
+        }
+        // An entry names the first batch with its time, so the batches before one with the wanted time are older too.
+        long olderBelow = entries.getLast().key() == wantedMs
+                ? segment.baseOffset() + entries.getLast().value()
+                : offset + 1;
+        return new Walk(segment, before < start ? null : scanner, olderBelow, wantedMs);
     }
 
-    /** The verified batches of a segment, from one offset on or from the log start, if that is later, to the end. */
+    /** The verified batches of a segment, from the log start at the earliest to the end. */
     private final class Walk {
         private final SegmentView segment;
-        private final long from;
+        private final long olderBelow;
+        private final long wantedMs;
         private SegmentBatchScanner scanner;
+        private boolean hasBegun;
 
-        private Walk(SegmentView segment, long from) {
+        /** Creates a walk that leaves out no batch. */
+        private Walk(SegmentView segment) {
+            this(segment, null, segment.baseOffset(), Long.MIN_VALUE);
+        }
+
+        /**
+         * Creates a walk.
+         *
+         * @param first stands on the first batch; null to begin at the start
+         * @param olderBelow the index says that the batches below this offset are older than {@code wantedMs}
+         */
+        private Walk(SegmentView segment, SegmentBatchScanner first, long olderBelow, long wantedMs) {
             this.segment = segment;
-            this.from = Math.max(from, start);
+            this.scanner = first;
+            this.olderBelow = olderBelow;
+            this.wantedMs = wantedMs;
         }
 
         boolean next() throws IOException {
-            if (scanner == null) {
-                if (from >= segment.nextOffset()) {
-                    return false;
+            while (nextHeader()) {
+                boolean isOlder = header().lastOffset() < olderBelow && header().maxTimestampMs() < wantedMs;
+                // The offset in the next header confirms a batch's length, and the last batch has no such witness.
+                if (!isOlder || scanner.nextPosition() == segment.sizeBytes()) {
+                    scanner.requireChecksum();
+                    return header().baseOffset() < end;
                 }
-                scanner = segment.seek(from);
-                scanner.requireChecksum();
-            } else if (!scanner.nextVerified()) {
+            }
+            return false;
+        }
+
+        private boolean nextHeader() throws IOException {
+            if (hasBegun) {
+                boolean hasNext = scanner.nextHeader();
                 if (scanner.damage() != null) {
                     throw scanner.corruption();
                 }
-                return false;
+                return hasNext;
             }
-            return scanner.header().baseOffset() < end;
+            hasBegun = true;
+            long from = Math.max(segment.baseOffset(), start);
+            if (scanner == null && from < segment.nextOffset()) {
+                scanner = segment.seek(from);
+            }
+            return scanner != null;
         }
 
         BatchHeader header() {

@@ -69,10 +69,10 @@ record SegmentView(
             }
         }
         int entry = offsets.floor(offset - baseOffset);
-        int position = entry < 0 ? -1 : offsets.value(entry);
-        if (position >= start.position()) {
-            SegmentBatchScanner scanner = new SegmentBatchScanner(log, position, sizeBytes, -1);
-            if (scanner.nextHeader() && scanner.header().lastOffset() == baseOffset + offsets.key(entry)) {
+        IndexFile.Entry indexed = entry < 0 ? null : offsets.read(entry, 1).getFirst();
+        if (indexed != null && indexed.value() >= start.position()) {
+            SegmentBatchScanner scanner = new SegmentBatchScanner(log, indexed.value(), sizeBytes, -1);
+            if (scanner.nextHeader() && scanner.header().lastOffset() == baseOffset + indexed.key()) {
                 return scanner;
             }
         }
