@@ -36,9 +36,10 @@ public record LogFolderFiles(FileStore store, String folder) {
     /** Creates the folder with an empty log. Its files are durable once the caller has fsynced the folder. */
     public void createEmpty(TopicId topic, FlushMode mode, OptionalInt partition) throws IOException {
         store.createDirectory(folder);
-        new PartitionMetadataFile(files()).writeFirst(new PartitionMetadataFile.Metadata(topic, mode, partition));
         Segment.create(files(), 0).close();
         EpochMarkFiles.markEmpty(files(), 0);
+        // This fsync comes last, so that on a journaling file system it leaves nothing to do for that of the folder.
+        new PartitionMetadataFile(files()).writeFirst(new PartitionMetadataFile.Metadata(topic, mode, partition));
     }
 
     /** Returns the topic id in {@code partition.metadata}, or empty if that file is missing or damaged. */

@@ -140,6 +140,7 @@ final class JournalLife {
 
     private void create(Account account) throws IOException {
         account.log = directory.folders().createPartition(account.name, LogHarness.ID, FlushMode.COMMIT, CONFIG);
+        directory.folders().requireListed(account.name);
     }
 
     // ---- writing

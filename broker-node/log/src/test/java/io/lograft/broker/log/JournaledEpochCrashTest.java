@@ -59,6 +59,7 @@ final class JournaledEpochCrashTest {
         Optional<WriteAheadJournal> journal = directory.journals().begin(1 << 20);
         PartitionLog log =
                 directory.folders().createPartition(NAME, LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS);
+        directory.folders().requireListed(NAME);
         log.appendAsLeader(Batches.of(NOW_MS, "first"), 1, NOW_MS);
         JournalFlushes.flush(journal, List.of(log));
         log.appendAsLeader(Batches.of(NOW_MS, "second"), 4, NOW_MS);

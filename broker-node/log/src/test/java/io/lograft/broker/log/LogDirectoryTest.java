@@ -283,6 +283,8 @@ final class LogDirectoryTest {
         directory.folders().deletePartition(A, ID);
         directory.folders().createPartition(A, new TopicId(5, 5), FlushMode.COMMIT, LogHarness.SMALL);
         assertThat(directory.checkpoints().highWatermark(A)).isZero();
+        // The folder is durable, and the inventory does not list it yet.
+        store.syncDirectory("");
         store.crash(Loss.ALL, 0);
         LogDirectory again = opened();
         PartitionLog log = again.opener().openPartition(A, LogHarness.SMALL, 100);

@@ -50,6 +50,7 @@ final class LogJournalTest {
         journal = directory.journals().begin(1 << 20).orElseThrow();
         for (int i = 0; i < LOGS; i++) {
             logs.add(directory.folders().createPartition(name(i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
+            directory.folders().requireListed(name(i));
         }
         assertThat(write(logs, "first")).isZero();
         forcesBefore = store.forces();
@@ -112,6 +113,7 @@ final class LogJournalTest {
         List<PartitionLog> uncached = List.of(directory
                 .folders()
                 .createPartition(name(LOGS), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS.withTailBytesMax(0)));
+        directory.folders().requireListed(name(LOGS));
         write(uncached, "first");
 
         assertThat(write(uncached, "second")).isOne();

@@ -5,6 +5,7 @@ import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.directory.InventoryEntry;
 import io.lograft.broker.log.directory.LogDirectory;
+import io.lograft.broker.log.directory.LogFolders;
 import io.lograft.broker.log.directory.ReplicaCheckpoint;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -12,8 +13,10 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,8 @@ import org.slf4j.LoggerFactory;
 final class InactiveLogs {
     private static final Logger LOG = LoggerFactory.getLogger(InactiveLogs.class);
 
+    private record Deletion(TopicPartition name, TopicId topic, CompletableFuture<Void> done) {}
+
     private final LogDirectory directory;
     private final DirectoryStorageThread storage;
     private final DeletedLogPurger purger;
@@ -38,6 +43,9 @@ final class InactiveLogs {
     private final Map<TopicPartition, PartitionLog> open = new HashMap<>();
     /** The logs that this process has closed without a flush, and may open again. */
     private final Set<TopicPartition> abandoned = new HashSet<>();
+
+    /** The deletions that wait for the next batch. */
+    private final List<Deletion> deletions = new ArrayList<>();
 
     private boolean hasUnflushedLog;
 
@@ -114,20 +122,52 @@ final class InactiveLogs {
      * Executes {@link ReplicaLifecycleEffect.Delete}: the name is free afterwards, and the files go in the background.
      */
     CompletableFuture<Void> delete(TopicPartition name, TopicId topic) {
-        // The second step waits behind the first steps of all other deletions, so they share a write of the inventory.
-        return storage.write(() -> {
-                    abandonIfOpen(name);
-                    directory.folders().unlist(name);
-                })
-                .thenCompose(unlisted -> storage.write(() -> deleteNow(name, topic)));
+        Deletion deletion = new Deletion(name, topic, new CompletableFuture<>());
+        storage.execute(() -> {
+            if (deletions.isEmpty()) {
+                // This runs after the tasks already queued, so that their deletions join the batch.
+                storage.execute(this::deleteBatch);
+            }
+            deletions.add(deletion);
+        });
+        return deletion.done();
+    }
+
+    private void deleteBatch() {
+        List<Deletion> batch = List.copyOf(deletions);
+        deletions.clear();
+        Map<TopicPartition, TopicId> logs = new LinkedHashMap<>();
+        batch.forEach(each -> logs.put(each.name(), each.topic()));
+        LogFolders.Deletions outcome;
+        try {
+            storage.requireOpen();
+            logs.keySet().forEach(this::abandonIfOpen);
+            outcome = directory.folders().deletePartitions(logs);
+        } catch (IOException failed) {
+            batch.forEach(each -> each.done().completeExceptionally(failed));
+            return;
+        }
+        outcome.deleted().forEach(this::purge);
+        for (Deletion each : batch) {
+            IOException failure = outcome.failures().get(each.name());
+            if (failure == null) {
+                each.done().complete(null);
+            } else {
+                each.done().completeExceptionally(failure);
+            }
+        }
     }
 
     private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
         abandonIfOpen(name);
         if (directory.folders().deletePartition(name, topic)) {
-            purger.begin();
-            LOG.info("{} is deleted here, and its files are being removed in the background", name);
+            purge(name);
         }
+    }
+
+    private void purge(TopicPartition deleted) {
+        purger.begin();
+        LOG.info("{} is deleted here, and its files are being removed in the background", deleted);
     }
 
     /** Closes the log with this name without a flush, before its folder is deleted or set aside. */

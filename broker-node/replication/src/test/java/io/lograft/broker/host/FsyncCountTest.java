@@ -106,6 +106,19 @@ final class FsyncCountTest {
         assertThat(specs).allMatch(spec -> broker.running(spec).log().flushedOffset() == 101);
     }
 
+    @Test
+    void logsThatAreDeletedTogetherShareOneWriteOfTheInventory() throws IOException {
+        start(FlushMode.COMMIT);
+        long before = disk.forces();
+
+        specs.forEach(spec -> broker.replicas.remove(spec.id(), spec.name()));
+        broker.pass(0);
+
+        assertThat(disk.list(""))
+                .noneMatch(name -> name.startsWith(specs.getFirst().name().topic()));
+        assertThat(disk.forces() - before).isEqualTo(2);
+    }
+
     /** Each log gets its first batch, which costs fsyncs of its own. */
     private void start(FlushMode mode) throws IOException {
         broker.start();

@@ -14,6 +14,10 @@ import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
@@ -23,6 +27,13 @@ import java.util.function.Predicate;
  * Used by the thread that uses the directory, but several threads may create different logs at once.
  */
 public final class LogFolders {
+    /**
+     * The outcome of {@link #deletePartitions}. A log that had no folder is in neither part.
+     *
+     * @param failures the logs whose folders still have their names
+     */
+    public record Deletions(List<TopicPartition> deleted, Map<TopicPartition, IOException> failures) {}
+
     private final FileStore store;
     private final LogInventory inventory;
     private final DirectoryJournals journals;
@@ -45,8 +56,8 @@ public final class LogFolders {
     }
 
     /**
-     * Creates an empty log durably, at the cost of three fsyncs. The name must be free. Call {@link #requireListed}
-     * before the log takes a record.
+     * Creates an empty log, at the cost of two fsyncs. The name must be free. Call {@link #requireListed} before the log
+     * takes a record. Until then a power cut may take the whole log away, but never a part of it.
      */
     public PartitionLog createPartition(TopicPartition name, TopicId topicId, FlushMode mode, LogConfig config)
             throws IOException {
@@ -64,13 +75,15 @@ public final class LogFolders {
         }
         store.syncDirectory(unfinished);
         store.rename(unfinished, name.toString());
-        store.syncDirectory("");
         inventory.put(
                 new InventoryEntry(LogFolder.inUse(name), Optional.of(topicId), InventoryEntry.Offsets.OF_EMPTY_LOG));
         return LogRecovery.openCreated(store, name.toString(), name, config);
     }
 
-    /** Lists a new log durably, so that the loss of its folder is noticed. One write serves all logs created so far. */
+    /**
+     * Makes a new log's name durable, and then lists it durably, so that the loss of its folder is noticed. The same three
+     * fsyncs serve all logs created so far.
+     */
     public void requireListed(TopicPartition name) throws IOException {
         inventory.writeIfUnlisted(LogFolder.inUse(name));
     }
@@ -79,11 +92,6 @@ public final class LogFolders {
     public void renamePartition(TopicPartition from, TopicPartition to) throws IOException {
         journals.keepFor(from.toString());
         inventory.rename(inventory.refresh(LogFolder.inUse(from)), LogFolder.inUse(to));
-    }
-
-    /** Announces the deletion of a closed or abandoned log. The logs that are announced together share one write. */
-    public void unlist(TopicPartition name) throws IOException {
-        inventory.remove(LogFolder.inUse(name));
     }
 
     /** Records durably which logs have been unlisted or set aside, unless the disk is full. */
@@ -102,12 +110,46 @@ public final class LogFolders {
     boolean delete(LogFolder folder, TopicId topicId) throws IOException {
         inventory.remove(folder);
         inventory.writeIfDue();
+        boolean isMarked = markForDeletion(folder, topicId);
+        if (isMarked) {
+            store.syncDirectory("");
+        }
+        return isMarked;
+    }
+
+    /**
+     * Removes logs like {@link #deletePartition}, with three fsyncs for all of them.
+     *
+     * @throws IOException if a shared step fails. No log counts as removed then, and the call can be repeated
+     */
+    public Deletions deletePartitions(Map<TopicPartition, TopicId> logs) throws IOException {
+        for (TopicPartition name : logs.keySet()) {
+            inventory.remove(LogFolder.inUse(name));
+        }
+        inventory.writeIfDue();
+        List<TopicPartition> deleted = new ArrayList<>();
+        Map<TopicPartition, IOException> failures = new HashMap<>();
+        for (Map.Entry<TopicPartition, TopicId> log : logs.entrySet()) {
+            try {
+                if (markForDeletion(LogFolder.inUse(log.getKey()), log.getValue())) {
+                    deleted.add(log.getKey());
+                }
+            } catch (IOException failed) {
+                failures.put(log.getKey(), failed);
+            }
+        }
+        // Also without a rename, because this may repeat a call whose fsync has failed.
+        store.syncDirectory("");
+        return new Deletions(deleted, failures);
+    }
+
+    private boolean markForDeletion(LogFolder folder, TopicId topicId) throws IOException {
         if (!store.exists(folder.name())) {
             return false;
         }
         TopicPartition name = folder.partition();
         new DeferredDirectoryDeleter(store)
-                .markForDeletion(folder.name(), name.topic(), "-" + name.partition() + "." + topicId);
+                .markWithoutSync(folder.name(), name.topic(), "-" + name.partition() + "." + topicId);
         return true;
     }
 

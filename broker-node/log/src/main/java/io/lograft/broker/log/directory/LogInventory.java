@@ -65,7 +65,7 @@ public final class LogInventory {
 
     /** The number of changes that the view by name lacks. */
     private int changesSinceView = Integer.MAX_VALUE;
-    /** The folders of logs and copies that the stored inventory lacks. */
+    /** The folders of logs and copies that the stored inventory lacks. Their names need not be durable yet. */
     private final Set<LogFolder> unwritten = new HashSet<>();
     /** Whether the stored inventory lists a log or copy that is gone. */
     private boolean hasStaleEntries;
@@ -320,6 +320,10 @@ public final class LogInventory {
         survey();
         if (changes.isEmpty() && !needsRewrite) {
             return;
+        }
+        if (!unwritten.isEmpty()) {
+            // A listed folder that a power cut takes away would count as lost.
+            store.syncDirectory("");
         }
         if (needsRewrite || !files.tryAppend(changes)) {
             files.rewrite(all());

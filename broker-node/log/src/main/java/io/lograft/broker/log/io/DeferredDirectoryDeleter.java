@@ -1,6 +1,7 @@
 package io.lograft.broker.log.io;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -25,12 +26,17 @@ public final class DeferredDirectoryDeleter {
      * @param rest the rest of the new name
      */
     public void markForDeletion(String directory, String topic, String rest) throws IOException {
+        markWithoutSync(directory, topic, rest);
+        store.syncDirectory("");
+    }
+
+    /** Renames a directory like {@link #markForDeletion}. The caller must fsync the root before the name is used again. */
+    public void markWithoutSync(String directory, String topic, String rest) throws IOException {
         String renamed = DirectoryNameTruncator.of(topic, rest + SUFFIX);
         for (int i = 1; store.exists(renamed); i++) {
             renamed = DirectoryNameTruncator.of(topic, rest + "." + i + SUFFIX);
         }
         store.rename(directory, renamed);
-        store.syncDirectory("");
     }
 
     /**
@@ -41,21 +47,34 @@ public final class DeferredDirectoryDeleter {
      * @param isEnded checked before each file; true stops the deletion
      */
     public int delete(BooleanSupplier isEnded) throws IOException {
+        List<String> marked = marked();
+        if (!marked.isEmpty()) {
+            // Otherwise a power cut could give a directory its former name back, with only some of its files.
+            store.syncDirectory("");
+        }
         int count = 0;
         IOException failure = null;
-        for (String name : store.list("")) {
-            if (name.endsWith(SUFFIX) && store.isDirectory(name)) {
-                try {
-                    count += deleteTree(name, isEnded) ? 1 : 0;
-                } catch (IOException failed) {
-                    failure = failure == null ? failed : failure;
-                }
+        for (String name : marked) {
+            try {
+                count += deleteTree(name, isEnded) ? 1 : 0;
+            } catch (IOException failed) {
+                failure = failure == null ? failed : failure;
             }
         }
         if (failure != null) {
             throw failure;
         }
         return count;
+    }
+
+    private List<String> marked() throws IOException {
+        List<String> marked = new ArrayList<>();
+        for (String name : store.list("")) {
+            if (name.endsWith(SUFFIX) && store.isDirectory(name)) {
+                marked.add(name);
+            }
+        }
+        return marked;
     }
 
     private boolean deleteTree(String directory, BooleanSupplier isEnded) throws IOException {

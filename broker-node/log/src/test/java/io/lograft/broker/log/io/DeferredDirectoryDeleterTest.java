@@ -49,7 +49,7 @@ class DeferredDirectoryDeleterTest {
     @EnumSource(Loss.class)
     void aPowerCutAtAnyPointLeavesItWithItsNameOrGivenAway(Loss loss) throws IOException {
         int given = 0;
-        for (int operation = 1; operation <= 6; operation++) {
+        for (int operation = 1; operation <= 7; operation++) {
             FaultyFileStore disk = new FaultyFileStore();
             make(disk, "x");
             disk.failAt(operation, Fault.POWER_CUT);
@@ -60,7 +60,7 @@ class DeferredDirectoryDeleterTest {
                 given++;
                 new DeferredDirectoryDeleter(disk).delete(() -> false);
             } catch (FaultyFileStore.PowerCut cut) {
-                assertThat(operation).isLessThan(6);
+                assertThat(operation).isLessThan(7);
             }
             disk.crash(loss, operation);
             if (isGivenAway) {
@@ -71,7 +71,7 @@ class DeferredDirectoryDeleterTest {
             new DeferredDirectoryDeleter(disk).delete(() -> false);
             assertThat(disk.list("")).isSubsetOf("x");
         }
-        assertThat(given).isEqualTo(4);
+        assertThat(given).isEqualTo(5);
     }
 
     @Test
@@ -86,7 +86,9 @@ class DeferredDirectoryDeleterTest {
             AtomicInteger left = new AtomicInteger(filesMax);
             assertThat(new DeferredDirectoryDeleter(disk).delete(() -> left.getAndDecrement() <= 0))
                     .isEqualTo(filesMax / 3);
-            assertThat(disk.operations() - before).isEqualTo(filesMax);
+            assertThat(disk.operations() - before)
+                    .as("one fsync, and the deletions")
+                    .isEqualTo(1 + filesMax);
             assertThat(new DeferredDirectoryDeleter(disk).delete(() -> false)).isEqualTo(2 - filesMax / 3);
             assertThat(disk.list("")).isEmpty();
         }
@@ -127,7 +129,7 @@ class DeferredDirectoryDeleterTest {
         FileStore raced = new ForwardingStore(store) {
             @Override
             public List<String> list(String directory) throws IOException {
-                if (!directory.isEmpty()) {
+                if (directory.equals("x-delete")) {
                     deleteAll(store);
                 }
                 return store.list(directory);
