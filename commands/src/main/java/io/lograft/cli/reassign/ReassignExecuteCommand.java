@@ -48,8 +48,7 @@ final class ReassignExecuteCommand extends ReplicaMoveSubcommand {
             names = "--throttle",
             converter = ByteRateConverter.class,
             paramLabel = "BYTES_PER_SECOND",
-            description =
-                    "The total rate at which each leader sends to new replicas. Default: balance.copy.bytes.per.second.")
+            description = "The total rate at which each leader sends to new replicas. Default: no limit.")
     private Long throttle;
 
     @Option(

@@ -10,7 +10,7 @@ import java.util.List;
  * @param target the final replicas, in assignment order
  * @param added the target replicas that are new
  * @param throttleBytesPerSecond the maximum total rate at which a leader sends to added replicas that are catching up;
- *     0 uses the brokers' own copy rate
+ *     0 means no limit for an operator's move, and the brokers' own copy rate for any other
  */
 public record Reassignment(
         List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond, MoveReason reason) {

@@ -9,6 +9,7 @@ import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.SickReplicaPolicy;
 import io.lograft.metadata.image.BrokerImage;
@@ -120,11 +121,14 @@ final class DesiredReplicaStateFactory {
                 .orElse(log);
     }
 
-    /** Returns the replicas that a throttled reassignment adds and that are not yet in the ISR. */
+    /**
+     * Returns the added replicas that are not yet in the ISR, unless they copy at the brokers' rate. That is the rate of
+     * the controller's moves without a throttle.
+     */
     static DesiredReplicaState.Joining joining(PartitionImage partition) {
         return partition
                 .reassignment()
-                .filter(change -> change.throttleBytesPerSecond() > 0)
+                .filter(change -> change.throttleBytesPerSecond() > 0 || change.reason() == MoveReason.OPERATOR)
                 .map(change -> new DesiredReplicaState.Joining(
                         change.added().stream()
                                 .filter(broker -> !partition.isr().contains(broker))

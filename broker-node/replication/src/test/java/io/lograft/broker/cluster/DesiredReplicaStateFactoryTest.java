@@ -36,10 +36,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A topic's own settings go before the broker's. */
 class DesiredReplicaStateFactoryTest {
@@ -174,24 +177,35 @@ class DesiredReplicaStateFactoryTest {
 
     @Test
     void addedReplicasGetWhatIsOldAtALimitedRateUntilTheyAreInSync() {
-        assertThat(DesiredReplicaStateFactory.joining(moving(1_000, 1, 2)).replicas())
+        assertThat(DesiredReplicaStateFactory.joining(moving(MoveReason.OPERATOR, 1_000, 1, 2))
+                        .replicas())
                 .containsExactlyInAnyOrder(id(3), id(4));
-        assertThat(DesiredReplicaStateFactory.joining(moving(1_000, 1, 2)).bytesPerSecond())
+        assertThat(DesiredReplicaStateFactory.joining(moving(MoveReason.OPERATOR, 1_000, 1, 2))
+                        .bytesPerSecond())
                 .isEqualTo(1_000);
-        assertThat(DesiredReplicaStateFactory.joining(moving(1_000, 2, 3)).replicas())
+        assertThat(DesiredReplicaStateFactory.joining(moving(MoveReason.OPERATOR, 1_000, 2, 3))
+                        .replicas())
                 .containsExactly(id(4));
-        assertThat(DesiredReplicaStateFactory.joining(moving(0, 1, 2))).isEqualTo(DesiredReplicaState.Joining.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void withoutAThrottleOnlyAnOperatorsMoveIsFreeOfTheBrokersRate(MoveReason reason) {
+        assertThat(DesiredReplicaStateFactory.joining(moving(reason, 0, 1, 2)))
+                .isEqualTo(
+                        reason == MoveReason.OPERATOR
+                                ? new DesiredReplicaState.Joining(Set.of(id(3), id(4)), 0)
+                                : DesiredReplicaState.Joining.NONE);
     }
 
     /** From replicas 1 and 2 to 3 and 4. */
-    private static PartitionImage moving(long throttle, int... isr) {
+    private static PartitionImage moving(MoveReason reason, long throttle, int... isr) {
         List<ReplicaAssignment> replicas = Stream.of(1, 2, 3, 4)
                 .map(number -> new ReplicaAssignment(id(number), DirectoryId.UNASSIGNED))
                 .toList();
         List<BrokerId> members =
                 Arrays.stream(isr).mapToObj(DesiredReplicaStateFactoryTest::id).toList();
-        Reassignment change =
-                new Reassignment(List.of(id(3), id(4)), List.of(id(3), id(4)), throttle, MoveReason.OPERATOR);
+        Reassignment change = new Reassignment(List.of(id(3), id(4)), List.of(id(3), id(4)), throttle, reason);
         return new PartitionImage(
                 0,
                 replicas,

@@ -1,5 +1,9 @@
 package io.lograft.broker.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.replica.transport.CatchUpRateAdjuster;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.model.BrokerId;
@@ -28,6 +32,31 @@ class ThrottledReassignmentScenarioTest {
     @Test
     void aTargetThatAWriteOvertakesBeforeItJoinsIsNotSick() {
         run(11);
+    }
+
+    @Test
+    @Tag("long")
+    void anOperatorsMoveWithoutAThrottleIgnoresTheBrokersRate() {
+        cluster = SimCluster.withSafeDefaults(11, SimWorkload.PLAIN);
+        cluster.allowSingleReplica();
+        cluster.run(() -> {
+            cluster.steadyClients();
+            reassign(0, 1);
+            cluster.await("two replicas to be removed", () -> !isReassigning());
+            cluster.world().runUntil(cluster.world().nowMs() + 1_000);
+
+            limitCopies(1);
+            reassign(0, 1, 2, 3);
+            cluster.world().runUntil(cluster.world().nowMs() + 3_000);
+
+            assertThat(isReassigning()).isFalse();
+            limitCopies(0);
+        });
+    }
+
+    private void limitCopies(long bytesPerSecond) {
+        BrokerReplicationStack leader = cluster.process(1).member();
+        new CatchUpRateAdjuster(leader.followers().throttle(), leader.leaders().intake()).limit(bytesPerSecond);
     }
 
     private void run(long seed) {

@@ -32,10 +32,10 @@ public record DesiredReplicaState(
     /**
      * Replicas that a reassignment adds and that are not in sync yet.
      *
-     * @param bytesPerSecond what this broker sends in all to such replicas of all its partitions; positive
+     * @param bytesPerSecond what this broker sends in all to such replicas of all its partitions; 0 for no limit
      */
     public record Joining(Set<BrokerId> replicas, long bytesPerSecond) {
-        public static final Joining NONE = new Joining(Set.of(), Long.MAX_VALUE);
+        public static final Joining NONE = new Joining(Set.of(), 0);
 
         public Joining {
             replicas = Set.copyOf(replicas);

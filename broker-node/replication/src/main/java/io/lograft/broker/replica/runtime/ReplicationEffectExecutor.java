@@ -169,8 +169,12 @@ final class ReplicationEffectExecutor {
     private ReplicaCatchUpRateLimiter.Permit acquirePermit(
             ReplicaEffect.AppendTo append, ReplicationStreamToFollower stream) {
         CatchUpSendThrottle throttle = dependencies.followers().throttle();
-        long reassignmentRate = joining.replicas().contains(append.follower()) ? joining.bytesPerSecond() : 0;
-        if (reassignmentRate == 0 && (stream.kind() != ReplicationStreamKind.CATCH_UP || !throttle.limitsAllCopies())) {
+        boolean hasOwnRate = joining.replicas().contains(append.follower());
+        long reassignmentRate = hasOwnRate ? joining.bytesPerSecond() : 0;
+        boolean isLimited = hasOwnRate
+                ? reassignmentRate > 0
+                : stream.kind() == ReplicationStreamKind.CATCH_UP && throttle.limitsAllCopies();
+        if (!isLimited) {
             rateLimiters.remove(append.follower());
             return new ReplicaCatchUpRateLimiter.Permit(append.maxBytes(), 0);
         }

@@ -13,8 +13,8 @@ import java.util.Map;
  * catch-up traffic has two limits: this broker's total sending rate, and the rate that the receiving broker accepts
  * from this broker.
  *
- * <p>Every replica that catches up is throttled. A leader cannot tell a refill from a long absence, and both starve
- * producers alike.
+ * <p>Every replica that catches up is throttled, unless an operator's reassignment without a throttle adds it. A leader
+ * cannot tell a refill from a long absence, and both starve producers alike.
  */
 public final class CatchUpSendThrottle {
     /** A message of less is not worth its overhead. */
