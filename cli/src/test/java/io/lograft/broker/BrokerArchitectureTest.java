@@ -62,9 +62,9 @@ final class BrokerArchitectureTest {
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("DesiredReplicaState"))
             .or(JavaClass.Predicates.simpleName("Pacer"))
-            // A queue's status has no other form than its immutable message.
+            // The status of a queue or of a mirrored partition has no other form than its immutable message.
             .or(HasName.Predicates.nameMatching(
-                    ".*\\.(proto\\.v1\\.QueuePartitionReport(\\$.*)?|protobuf\\.ByteString)"))
+                    ".*\\.(proto\\.v1\\.(QueuePartitionReport|CopyStatus)(\\$.*)?|protobuf\\.ByteString)"))
             .or(HasName.Predicates.name("io.lograft.client.MirrorFinding"))
             .or(HasName.Predicates.nameMatching(
                     ".*\\.(access\\.(AclEvaluator|CallerIdentity)|text\\.TerminalEscaper)(\\$.*)?"))

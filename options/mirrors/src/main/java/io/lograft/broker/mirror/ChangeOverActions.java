@@ -5,6 +5,7 @@ import io.lograft.client.MirrorFinding;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public interface ChangeOverActions {
             List<String> copied, SortedMap<String, String> skipped, List<String> notes, List<String> deleted) {}
 
     /** {@code isCurrent} is true if every live broker has answered from the newest metadata. */
-    record Progress(List<MirrorPartitionReport> copies, boolean isCurrent) {}
+    record Progress(List<CopyStatus> copies, boolean isCurrent) {}
 
     /** Whether a topic of the source takes records. */
     enum Access {

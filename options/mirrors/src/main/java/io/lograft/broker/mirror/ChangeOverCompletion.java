@@ -5,6 +5,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,31 +20,28 @@ import java.util.function.ToLongFunction;
  * @param copies their partitions, which have stopped
  */
 record ChangeOverCompletion(
-        ClusterImage image,
-        ChangeOverRequest request,
-        SortedMap<String, TopicId> topics,
-        List<MirrorPartitionReport> copies) {
+        ClusterImage image, ChangeOverRequest request, SortedMap<String, TopicId> topics, List<CopyStatus> copies) {
 
     SortedMap<TopicId, List<Long>> endOffsets() {
-        return byTopic(MirrorPartitionReport::endOffset);
+        return byTopic(CopyStatus::getEndOffset);
     }
 
     /** The topics whose jump would be the same are left out, which keeps the command small. */
     SortedMap<TopicId, List<Long>> farSourceEnds() {
-        SortedMap<TopicId, List<Long>> ends = byTopic(MirrorPartitionReport::sourceEndOffset);
+        SortedMap<TopicId, List<Long>> ends = byTopic(CopyStatus::getSourceEndOffset);
         ends.keySet()
                 .retainAll(copies.stream()
                         .filter(copy -> request.isFailover()
-                                && copy.sourceEndOffset() / OffsetGaps.STEP > copy.endOffset() / OffsetGaps.STEP)
-                        .map(copy -> topics.get(copy.partition().topic()))
+                                && copy.getSourceEndOffset() / OffsetGaps.STEP > copy.getEndOffset() / OffsetGaps.STEP)
+                        .map(copy -> topics.get(copy.getTopic()))
                         .toList());
         return ends;
     }
 
-    private SortedMap<TopicId, List<Long>> byTopic(ToLongFunction<MirrorPartitionReport> offset) {
+    private SortedMap<TopicId, List<Long>> byTopic(ToLongFunction<CopyStatus> offset) {
         SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
         topics.values().forEach(id -> ends.put(id, new ArrayList<>()));
-        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(offset.applyAsLong(copy)));
+        copies.forEach(copy -> ends.get(topics.get(copy.getTopic())).add(offset.applyAsLong(copy)));
         return ends;
     }
 

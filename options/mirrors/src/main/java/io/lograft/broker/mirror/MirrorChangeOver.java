@@ -17,6 +17,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class MirrorChangeOver {
     private final SortedSet<String> foundFrozen = new TreeSet<>();
     private final SortedSet<String> open = new TreeSet<>();
     private SortedMap<String, TopicId> topics;
-    private List<MirrorPartitionReport> copies = List.of();
+    private List<CopyStatus> copies = List.of();
     private Set<String> copiedGroups = Set.of();
     private boolean hasBegun;
     private boolean mayHaveFrozen;
@@ -210,7 +211,7 @@ public final class MirrorChangeOver {
     private boolean collectProgress() {
         ChangeOverActions.Progress progress = retries.call(actions::progress);
         copies = progress.copies().stream()
-                .filter(copy -> topics.containsKey(copy.partition().topic()))
+                .filter(copy -> topics.containsKey(copy.getTopic()))
                 .toList();
         return progress.isCurrent();
     }
@@ -220,12 +221,14 @@ public final class MirrorChangeOver {
         // A throttled mirror pauses after each large batch.
         long lagMsMax = mirror.throttleBytesPerSecond() > 0 ? 2 * CLOSE_MS : CLOSE_MS;
         return copies.stream()
-                .filter(copy -> !copy.state().equals(MirrorPartitionReport.MIRRORING) || copy.lagMs() > lagMsMax)
+                .filter(copy -> !copy.getState().equals(MirrorCopies.MIRRORING) || copy.getLagMs() > lagMsMax)
                 .findFirst()
-                .map(copy -> copy.state().equals(MirrorPartitionReport.MIRRORING)
-                        ? copy.withNote(copy.partition() + " is " + Amount.ofSeconds(copy.lagMs() / 1_000)
-                                + " behind the source")
-                        : copy.described());
+                .map(copy -> copy.getState().equals(MirrorCopies.MIRRORING)
+                        ? MirrorCopies.withNote(
+                                copy,
+                                MirrorCopies.partition(copy) + " is " + Amount.ofSeconds(copy.getLagMs() / 1_000)
+                                        + " behind the source")
+                        : MirrorCopies.described(copy));
     }
 
     /** Makes the source's topics read-only where that is possible. Their names are stored first. */
@@ -258,9 +261,9 @@ public final class MirrorChangeOver {
     private Optional<String> copyStillRunning() {
         boolean isCurrent = collectProgress();
         return copies.stream()
-                .filter(copy -> !copy.state().equals(MirrorPartitionReport.STOPPED))
+                .filter(copy -> !copy.getState().equals(MirrorCopies.STOPPED))
                 .findFirst()
-                .map(MirrorPartitionReport::described)
+                .map(MirrorCopies::described)
                 .or(() -> isCurrent
                         ? Optional.empty()
                         : Optional.of("a broker here does not answer, or is behind the metadata"));
@@ -309,7 +312,7 @@ public final class MirrorChangeOver {
     private List<TopicPartition> undeleted(Map<TopicPartition, Long> starts) {
         ClusterImage image = actions.image();
         return copies.stream()
-                .map(MirrorPartitionReport::partition)
+                .map(MirrorCopies::partition)
                 .filter(partition -> starts.getOrDefault(partition, 0L)
                         < MirrorHoldPlanner.releasedStart(
                                 image, new PartitionId(topics.get(partition.topic()), partition.partition())))

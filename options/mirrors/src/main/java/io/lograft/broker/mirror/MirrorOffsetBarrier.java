@@ -4,6 +4,7 @@ import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,36 +90,36 @@ public final class MirrorOffsetBarrier {
      * Builds the view from the leaders' reports. A failed copy may differ from the source at any offset, so it reaches
      * no snapshot.
      */
-    public static Copies copies(ClusterImage image, List<MirrorPartitionReport> reports) {
+    public static Copies copies(ClusterImage image, List<CopyStatus> reports) {
         return new ReportedCopies(image, reports);
     }
 
-    private record ReportedCopies(ClusterImage image, List<MirrorPartitionReport> reports) implements Copies {
+    private record ReportedCopies(ClusterImage image, List<CopyStatus> reports) implements Copies {
         @Override
         public Map<TopicPartition, Long> endsFor(Snapshot snapshot) {
-            return reportsFor(snapshot)
-                    .collect(Collectors.toMap(MirrorPartitionReport::partition, MirrorPartitionReport::endOffset));
+            return reportsFor(snapshot).collect(Collectors.toMap(MirrorCopies::partition, CopyStatus::getEndOffset));
         }
 
         @Override
         public List<TopicPartition> gapsIn(Snapshot snapshot) {
             return reportsFor(snapshot)
                     .filter(copy -> snapshot.needsRecordsBelow(
-                            copy.partition(),
-                            Math.min(copy.completeFromOffset(), snapshot.ends().get(copy.partition()))))
-                    .map(MirrorPartitionReport::partition)
+                            MirrorCopies.partition(copy),
+                            Math.min(
+                                    copy.getCompleteFromOffset(),
+                                    snapshot.ends().get(MirrorCopies.partition(copy)))))
+                    .map(MirrorCopies::partition)
                     .toList();
         }
 
-        private Stream<MirrorPartitionReport> reportsFor(Snapshot snapshot) {
+        private Stream<CopyStatus> reportsFor(Snapshot snapshot) {
             return reports.stream()
-                    .filter(copy -> copy.endOffset() >= 0 && !copy.state().equals(MirrorPartitionReport.FAILED))
-                    .filter(copy -> snapshot.ends().containsKey(copy.partition()))
-                    .filter(copy -> image.topic(copy.partition().topic())
+                    .filter(copy -> copy.getEndOffset() >= 0 && !copy.getState().equals(MirrorCopies.FAILED))
+                    .filter(copy -> snapshot.ends().containsKey(MirrorCopies.partition(copy)))
+                    .filter(copy -> image.topic(copy.getTopic())
                             .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
                             .filter(link -> SourceClusterMetadata.mayBeSame(
-                                    link.origin().topicId(),
-                                    snapshot.topicIds().get(copy.partition().topic())))
+                                    link.origin().topicId(), snapshot.topicIds().get(copy.getTopic())))
                             .isPresent());
         }
     }

@@ -2,6 +2,7 @@ package io.lograft.broker.mirror;
 
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,12 +38,10 @@ final class MirrorSourceQuiescenceCheck {
     }
 
     /** Says which copies do not end where the source did at the last {@link #check}; empty if all do. */
-    Optional<String> notReached(List<MirrorPartitionReport> copies) {
+    Optional<String> notReached(List<CopyStatus> copies) {
         return some(differing(
                         ends,
-                        copies.stream()
-                                .collect(Collectors.toMap(
-                                        MirrorPartitionReport::partition, MirrorPartitionReport::endOffset))))
+                        copies.stream().collect(Collectors.toMap(MirrorCopies::partition, CopyStatus::getEndOffset))))
                 .map(behind -> "the copy has not reached the source's end in " + behind);
     }
 

@@ -67,7 +67,13 @@ final class MirrorHoldTest {
     void offsetsWhoseInputTheCopyHasSkippedAreNeverUsed() {
         MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
         MirrorOffsetBarrier.Copies skippedBelowFive = MirrorOffsetBarrier.copies(
-                model.image(), List.of(new MirrorPartitionReport(IN, MirrorPartitionReport.MIRRORING, 7, 7, 0, "", 5)));
+                model.image(),
+                List.of(MirrorCopies.status(IN, MirrorCopies.MIRRORING)
+                        .setEndOffset(7)
+                        .setSourceEndOffset(7)
+                        .setLagMs(0)
+                        .setCompleteFromOffset(5)
+                        .build()));
 
         barrier.add(snapshot(0, Map.of("stage", 2L)));
         assertThat(barrier.reached(skippedBelowFive)).isEmpty();
@@ -80,7 +86,13 @@ final class MirrorHoldTest {
     void skippedRecordsThatNoGroupNeedsStopNoOffset() {
         MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
         MirrorOffsetBarrier.Copies skippedBelowFive = MirrorOffsetBarrier.copies(
-                model.image(), List.of(new MirrorPartitionReport(IN, MirrorPartitionReport.MIRRORING, 7, 7, 0, "", 5)));
+                model.image(),
+                List.of(MirrorCopies.status(IN, MirrorCopies.MIRRORING)
+                        .setEndOffset(7)
+                        .setSourceEndOffset(7)
+                        .setLagMs(0)
+                        .setCompleteFromOffset(5)
+                        .build()));
 
         barrier.add(snapshot(2, Map.of("stage", 5L, "overtaken by retention", 1L)));
 

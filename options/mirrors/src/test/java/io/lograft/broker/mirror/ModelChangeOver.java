@@ -23,6 +23,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -446,11 +447,13 @@ final class ModelChangeOver {
         return metadata.submit(command).join();
     }
 
-    private MirrorPartitionReport report(String topic) {
-        String state = link(topic).state() == TopicLink.State.MIRRORING
-                ? MirrorPartitionReport.MIRRORING
-                : MirrorPartitionReport.STOPPED;
-        return new MirrorPartitionReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "", 0);
+    private CopyStatus report(String topic) {
+        String state = link(topic).state() == TopicLink.State.MIRRORING ? MirrorCopies.MIRRORING : MirrorCopies.STOPPED;
+        return MirrorCopies.status(new TopicPartition(topic, 0), state)
+                .setEndOffset(END)
+                .setSourceEndOffset(sourceEnd)
+                .setLagMs(0)
+                .build();
     }
 
     private static SortedMap<TopicPartition, Long> ends(SortedSet<String> topics, long end) {

@@ -1,8 +1,8 @@
 package io.lograft.broker.mirror.check;
 
 import io.lograft.broker.mirror.FindingKind;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.broker.mirror.MirrorNameFilter;
-import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.client.MirrorFinding;
@@ -10,6 +10,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorTopicSelector;
 import io.lograft.model.ShellCommand;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -123,17 +124,17 @@ public record TopicFindings(CheckedTopics topics) {
     }
 
     /** Needs only this cluster, so it also works while the source is gone. */
-    public Stream<MirrorFinding> ofCopies(List<MirrorPartitionReport> reports) {
+    public Stream<MirrorFinding> ofCopies(List<CopyStatus> reports) {
         if (topics.mirror().state() == Mirror.State.PAUSED) {
             return Stream.of(FindingKind.PAUSED.finding(
                     List.of(topics.mirror().name()),
                     "the mirror is paused, so it copies no record, offset or ACL",
                     "run: " + topics.command("resume")));
         }
-        List<MirrorPartitionReport> behind = reports.stream()
-                .filter(copy -> topics.isMirrored(copy.partition().topic()))
-                .filter(copy -> !copy.state().equals(MirrorPartitionReport.STOPPED))
-                .filter(copy -> !copy.state().equals(MirrorPartitionReport.MIRRORING) || copy.lagMs() > LAG_MS_MAX)
+        List<CopyStatus> behind = reports.stream()
+                .filter(copy -> topics.isMirrored(copy.getTopic()))
+                .filter(copy -> !copy.getState().equals(MirrorCopies.STOPPED))
+                .filter(copy -> !copy.getState().equals(MirrorCopies.MIRRORING) || copy.getLagMs() > LAG_MS_MAX)
                 .toList();
         return Stream.concat(
                 FindingKind.PARTITIONS_BEHIND.about(
@@ -151,10 +152,10 @@ public record TopicFindings(CheckedTopics topics) {
                                 + " leaves them behind"));
     }
 
-    private static List<TopicPartition> partitions(List<MirrorPartitionReport> copies, boolean hasFailed) {
+    private static List<TopicPartition> partitions(List<CopyStatus> copies, boolean hasFailed) {
         return copies.stream()
-                .filter(copy -> copy.state().equals(MirrorPartitionReport.FAILED) == hasFailed)
-                .map(MirrorPartitionReport::partition)
+                .filter(copy -> copy.getState().equals(MirrorCopies.FAILED) == hasFailed)
+                .map(MirrorCopies::partition)
                 .toList();
     }
 }

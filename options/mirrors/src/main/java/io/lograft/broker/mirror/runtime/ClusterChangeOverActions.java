@@ -105,7 +105,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
     public Progress progress() {
         MirrorStatusSnapshot status = attempt(() -> await(MirrorStatusSnapshot.of(context, mirror.name())));
         latestStatus = Optional.of(status);
-        return new Progress(status.copies(), status.isCurrent());
+        return new Progress(status.partitions(), status.isCurrent());
     }
 
     @Override
@@ -131,7 +131,7 @@ final class ClusterChangeOverActions implements ChangeOverActions {
         MirrorOffsetSync sync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncPhase.LAST);
         MirrorOffsetSync.Outcome copied = attempt(() -> {
             sync.read(topic -> topics.contains(topic));
-            return sync.commitReached(latestStatus.orElseThrow().copies());
+            return sync.commitReached(latestStatus.orElseThrow().partitions());
         });
         notes.addAll(copied.notes());
         if (!copied.activeAtSource().isEmpty()) {

@@ -105,7 +105,7 @@ final class MirrorCheck {
         }
         MirrorStatusSnapshot status = await(MirrorStatusSnapshot.of(context, mirror.name()));
         findings.addAll(
-                new TopicFindings(topics(mirror)).ofCopies(status.copies()).toList());
+                new TopicFindings(topics(mirror)).ofCopies(status.partitions()).toList());
         findings.addAll(
                 AccessFindings.ofLostWrites(topics(mirror), context.clock().wallMs())
                         .toList());

@@ -6,7 +6,6 @@ import io.lograft.broker.concurrent.Task;
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
-import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.check.CheckedTopics;
 import io.lograft.client.MirrorFinding;
@@ -16,6 +15,7 @@ import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
+import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -259,7 +259,7 @@ final class MirrorMetadataSyncer {
 
     private void commitOffsets() {
         try {
-            commitOffsets(await(MirrorStatusSnapshot.of(context, mirror.name())).copies());
+            commitOffsets(await(MirrorStatusSnapshot.of(context, mirror.name())).partitions());
             lastCommitMs = nowMs();
         } catch (RuntimeException failure) {
             List<String> notes = failed("the groups' offsets are not copied now", failure);
@@ -268,7 +268,7 @@ final class MirrorMetadataSyncer {
         }
     }
 
-    private void commitOffsets(List<MirrorPartitionReport> copies) {
+    private void commitOffsets(List<CopyStatus> copies) {
         MirrorOffsetSync.Outcome outcome = offsetSync.commitReached(copies);
         FailoverGroupsAtRisk atRisk = offsetSync.groupsAtRisk(copies);
         commitAtMs = outcome.behind().isEmpty() && outcome.readAtMs().isPresent() ? NEVER : nowMs() + COMMIT_RETRY_MS;

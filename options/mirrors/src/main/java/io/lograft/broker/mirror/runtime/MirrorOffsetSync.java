@@ -15,7 +15,6 @@ import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy.LocalOffset;
 import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
-import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterClient.Edge;
@@ -31,6 +30,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -186,7 +186,7 @@ final class MirrorOffsetSync {
     }
 
     /** Commits the offsets of the newest snapshot that these copies have reached, and then moves the holds to them. */
-    Outcome commitReached(List<MirrorPartitionReport> reports) {
+    Outcome commitReached(List<CopyStatus> reports) {
         ClusterImage image = context.image();
         MirrorOffsetBarrier.Copies reported = MirrorOffsetBarrier.copies(image, reports);
         // The last snapshot is read after the copies have stopped, so it is newer than all their gaps.
@@ -323,7 +323,7 @@ final class MirrorOffsetSync {
     }
 
     /** The groups that could skip records if the mirror failed over now. To be called after {@link #commitReached}. */
-    FailoverGroupsAtRisk groupsAtRisk(List<MirrorPartitionReport> reports) {
+    FailoverGroupsAtRisk groupsAtRisk(List<CopyStatus> reports) {
         ClusterImage image = context.image();
         FailoverGroupsAtRisk atRisk = new FailoverGroupsAtRisk();
         barrier.overtaken(MirrorOffsetBarrier.copies(image, reports))

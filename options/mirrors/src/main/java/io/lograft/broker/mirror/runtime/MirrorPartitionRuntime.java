@@ -1,12 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.MirrorPartitionEffect;
 import io.lograft.broker.mirror.MirrorPartitionEvent;
-import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.broker.mirror.MirroredTopicConfig;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -287,13 +287,12 @@ final class MirrorPartitionRuntime {
         boolean isSettled = !core.isAppending()
                 && log.filter(MirrorLocalLog::isAllCommitted).isPresent();
         String state = switch (core.phase()) {
-            case STOPPED -> isSettled ? MirrorPartitionReport.STOPPED : MirrorPartitionReport.WAITING;
-            case OPENING -> MirrorPartitionReport.WAITING;
-            case CHECKING, COPYING ->
-                core.lastError().isEmpty() ? MirrorPartitionReport.MIRRORING : MirrorPartitionReport.WAITING;
-            case FAILED -> MirrorPartitionReport.FAILED;
+            case STOPPED -> isSettled ? MirrorCopies.STOPPED : MirrorCopies.WAITING;
+            case OPENING -> MirrorCopies.WAITING;
+            case CHECKING, COPYING -> core.lastError().isEmpty() ? MirrorCopies.MIRRORING : MirrorCopies.WAITING;
+            case FAILED -> MirrorCopies.FAILED;
         };
-        return MirrorPartitionStatusProtos.status(key.name(), state)
+        return MirrorCopies.status(key.name(), state)
                 .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
                 .setCompleteFromOffset(core.completeFromOffset())
                 .setSourceEndOffset(core.lag().sourceEndOffset())

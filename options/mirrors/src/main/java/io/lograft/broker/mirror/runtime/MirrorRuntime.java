@@ -2,8 +2,8 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.broker.mirror.MirrorNameFilter;
-import io.lograft.broker.mirror.MirrorPartitionReport;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -319,21 +319,20 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     /** Returns the state of the running mirrors' partitions that this broker leads. Does not block. */
-    public Map<String, List<MirrorPartitionReport>> runningCopies() {
+    public Map<String, List<CopyStatus>> runningCopies() {
         ClusterImage image = context.image();
-        Map<String, List<MirrorPartitionReport>> byMirror = new TreeMap<>();
+        Map<String, List<CopyStatus>> byMirror = new TreeMap<>();
         for (Mirror mirror : image.mirrors().all()) {
             MirrorFetcher fetcher = fetchers.get(mirror.identity());
             if (fetcher != null && mirror.state() == Mirror.State.RUNNING) {
                 byMirror.put(
                         mirror.name(),
                         fetcher.report().getPartitionsList().stream()
-                                .map(copy -> MirrorPartitionStatusProtos.report(
-                                        hasFailed(image, copy)
-                                                ? copy.toBuilder()
-                                                        .setState(MirrorPartitionReport.FAILED)
-                                                        .build()
-                                                : copy))
+                                .map(copy -> hasFailed(image, copy)
+                                        ? copy.toBuilder()
+                                                .setState(MirrorCopies.FAILED)
+                                                .build()
+                                        : copy)
                                 .toList());
             }
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
@@ -54,8 +54,7 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                 byBroker.put(
                         broker.getKey().value(),
                         report.getPartitionsList().stream()
-                                .collect(
-                                        Collectors.toMap(MirrorPartitionStatusProtos::partition, Function.identity())));
+                                .collect(Collectors.toMap(MirrorCopies::partition, Function.identity())));
                 syncStatus.mergeFrom(report.getUpkeep());
                 isCurrent &= report.getMetadataIndex() >= image.index();
             } catch (RequestFailedException silent) {
@@ -76,7 +75,7 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                 }
             }
         }
-        partitions.sort(Comparator.comparing(MirrorPartitionStatusProtos::partition));
+        partitions.sort(Comparator.comparing(MirrorCopies::partition));
         return new MirrorStatusSnapshot(partitions, syncStatus.build(), isCurrent);
     }
 
@@ -84,19 +83,16 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
             ClusterImage image, TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
         CopyStatus.Builder status = link.isReadOnly()
                 ? reported.map(CopyStatus::toBuilder)
-                        .orElseGet(() -> MirrorPartitionStatusProtos.status(name, MirrorPartitionReport.UNKNOWN)
-                                .setNote("no leader has reported on it"))
-                : MirrorPartitionStatusProtos.status(name, link.state().word())
+                        .orElseGet(() ->
+                                MirrorCopies.status(name, MirrorCopies.UNKNOWN).setNote("no leader has reported on it"))
+                : MirrorCopies.status(name, link.state().word())
                         .setEndOffset(link.endOffsets().get(name.partition()));
         String failure = link.findings().failures().get(name.partition());
         TopicLink.Gap gap = link.findings().gaps().get(name.partition());
         if (failure != null) {
             // A failover waits for the word "stopped", also from a partition that has failed.
             status.setNote(failure)
-                    .setState(
-                            link.state() == TopicLink.State.MIRRORING
-                                    ? MirrorPartitionReport.FAILED
-                                    : status.getState());
+                    .setState(link.state() == TopicLink.State.MIRRORING ? MirrorCopies.FAILED : status.getState());
         } else if (gap != null && status.getNote().isEmpty() && !equalsSource(image, link.mirror(), link.state())) {
             status.setNote(gap.toString());
         }
@@ -107,9 +103,5 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
     static boolean equalsSource(ClusterImage image, String mirror, TopicLink.State state) {
         return state == TopicLink.State.PROMOTED
                 && image.mirrors().named(mirror).filter(Mirror::keepsRecords).isEmpty();
-    }
-
-    List<MirrorPartitionReport> copies() {
-        return partitions.stream().map(MirrorPartitionStatusProtos::report).toList();
     }
 }

@@ -1,10 +1,11 @@
 package io.lograft.broker.monitoring.mirror;
 
-import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.HealthObservations;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  * @param uncopiedTopics why selected topics are not copied, by mirror and topic
  */
 public record MirrorHealthObserver(
-        Supplier<Map<String, List<MirrorPartitionReport>>> copies,
+        Supplier<Map<String, List<CopyStatus>>> copies,
         Supplier<Map<String, Map<String, Long>>> overdueSyncsMs,
         Supplier<Map<String, Map<String, String>>> uncopiedTopics)
         implements BrokerHealthObserver.Source {
@@ -42,17 +43,17 @@ public record MirrorHealthObserver(
                         "")));
     }
 
-    private static void observe(String mirror, MirrorPartitionReport copy, HealthObservations observations) {
-        Optional<TopicPartition> partition = Optional.of(copy.partition());
+    private static void observe(String mirror, CopyStatus copy, HealthObservations observations) {
+        Optional<TopicPartition> partition = Optional.of(MirrorCopies.partition(copy));
         String subject = "mirror " + mirror;
-        switch (copy.state()) {
-            case MirrorPartitionReport.FAILED ->
-                observations.addCondition(Problem.MIRROR_FAILED, partition, subject, copy.note());
+        switch (copy.getState()) {
+            case MirrorCopies.FAILED ->
+                observations.addCondition(Problem.MIRROR_FAILED, partition, subject, copy.getNote());
             // The lag would not do, because it is also large during a first copy and after a pause.
-            case MirrorPartitionReport.WAITING ->
-                observations.addCondition(Problem.MIRROR_STALLED, partition, subject, copy.note());
-            case MirrorPartitionReport.MIRRORING ->
-                observations.addDelay(Problem.MIRROR_BEHIND, partition, subject, copy.lagMs(), "");
+            case MirrorCopies.WAITING ->
+                observations.addCondition(Problem.MIRROR_STALLED, partition, subject, copy.getNote());
+            case MirrorCopies.MIRRORING ->
+                observations.addDelay(Problem.MIRROR_BEHIND, partition, subject, copy.getLagMs(), "");
             default -> {}
         }
     }

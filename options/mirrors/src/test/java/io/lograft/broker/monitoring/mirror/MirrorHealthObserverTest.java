@@ -2,10 +2,11 @@ package io.lograft.broker.monitoring.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.mirror.MirrorCopies;
 import io.lograft.broker.monitoring.BrokerHealthObserver;
 import io.lograft.broker.monitoring.ObservationPasses;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,11 @@ class MirrorHealthObserverTest {
     private final ObservationPasses passes = new ObservationPasses();
 
     private static BrokerHealthObserver.Source mirror(String state) {
-        MirrorPartitionReport copy =
-                new MirrorPartitionReport(new TopicPartition("orders", 0), state, 1, 9, 900_000, "", 0);
+        CopyStatus copy = MirrorCopies.status(new TopicPartition("orders", 0), state)
+                .setEndOffset(1)
+                .setSourceEndOffset(9)
+                .setLagMs(900_000)
+                .build();
         return new MirrorHealthObserver(
                 () -> Map.of("east", List.of(copy)), () -> Map.of("east", Map.of("offsets", 1_000L)), Map::of);
     }
@@ -29,11 +33,10 @@ class MirrorHealthObserverTest {
 
     @Test
     void aMirrorIsStalledForAsLongAsItWaitsAndNotForItsLag() {
-        assertThat(passes.next(mirror(MirrorPartitionReport.WAITING))).containsExactly("MIRROR_STALLED mirror east 0");
-        assertThat(passes.next(mirror(MirrorPartitionReport.WAITING))).containsExactly("MIRROR_STALLED mirror east 5");
-        assertThat(passes.next(mirror(MirrorPartitionReport.MIRRORING)))
-                .containsExactly("MIRROR_BEHIND mirror east 900");
-        assertThat(passes.next(mirror(MirrorPartitionReport.WAITING))).containsExactly("MIRROR_STALLED mirror east 0");
-        assertThat(passes.next(mirror(MirrorPartitionReport.STOPPED))).isEmpty();
+        assertThat(passes.next(mirror(MirrorCopies.WAITING))).containsExactly("MIRROR_STALLED mirror east 0");
+        assertThat(passes.next(mirror(MirrorCopies.WAITING))).containsExactly("MIRROR_STALLED mirror east 5");
+        assertThat(passes.next(mirror(MirrorCopies.MIRRORING))).containsExactly("MIRROR_BEHIND mirror east 900");
+        assertThat(passes.next(mirror(MirrorCopies.WAITING))).containsExactly("MIRROR_STALLED mirror east 0");
+        assertThat(passes.next(mirror(MirrorCopies.STOPPED))).isEmpty();
     }
 }
