@@ -99,10 +99,6 @@ public final class LegacyMessage {
         return buffer.get(ATTRIBUTES_POSITION);
     }
 
-    public int crc() {
-        return buffer.getInt(CRC_POSITION);
-    }
-
     /** Milliseconds since the epoch, -1 in format 0. */
     public long timestampMs() {
         return magic() == 0 ? -1 : buffer.getLong(TIMESTAMP_POSITION);

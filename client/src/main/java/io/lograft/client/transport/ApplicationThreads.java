@@ -22,20 +22,9 @@ public final class ApplicationThreads {
         return Arrays.stream(thread.getStackTrace()).anyMatch(ApplicationThreads::isExit);
     }
 
-    /** Returns false if the thread has ended, is exiting, or runs only the JDK's code, as an executor's idle thread does. */
-    public static boolean isWorking(Thread thread) {
-        StackTraceElement[] stack = thread.getStackTrace();
-        return Arrays.stream(stack).noneMatch(ApplicationThreads::isExit)
-                && !Arrays.stream(stack).allMatch(ApplicationThreads::isOfTheJdk);
-    }
-
     private static boolean isExit(StackTraceElement frame) {
         return frame.getClassName().equals("java.lang.Runtime")
                 && frame.getMethodName().equals("exit");
-    }
-
-    private static boolean isOfTheJdk(StackTraceElement frame) {
-        return "java.base".equals(frame.getModuleName());
     }
 
     /**

@@ -38,7 +38,6 @@ final class ClientProducerIdProvider {
 
     private boolean isRequested;
     private boolean isClosed;
-    private Failure lastFailure;
 
     ClientProducerIdProvider(
             ClientLoop loop,
@@ -74,11 +73,6 @@ final class ClientProducerIdProvider {
         }
     }
 
-    /** Why there is no identity yet; null if nothing went wrong. */
-    Failure lastFailure() {
-        return lastFailure;
-    }
-
     void close() {
         isClosed = true;
         waiting.clear();
@@ -99,7 +93,6 @@ final class ClientProducerIdProvider {
 
     private void onReply(ClientRpcSender.Reply<AllocateProducerIdResponse> reply) {
         isRequested = false;
-        lastFailure = reply.failure();
         if (reply.failure() != null) {
             if (reply.failure().code().isDenial()) {
                 List.copyOf(waiting).forEach(lane -> denied.accept(lane, reply.failure()));

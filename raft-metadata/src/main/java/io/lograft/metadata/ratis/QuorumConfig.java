@@ -50,12 +50,6 @@ public record QuorumConfig(
         return new QuorumConfig(self, voters, dir, bindHost, timings, limits, Optional.of(guard));
     }
 
-    /** Returns the default configuration, with timings that suit the number of voters. */
-    public static QuorumConfig of(VoterAddress self, List<VoterAddress> voters, Path dir, String bindHost) {
-        QuorumTimings timings = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
-        return new QuorumConfig(self, voters, dir, bindHost, timings, Limits.STANDARD, Optional.empty());
-    }
-
     /** Returns a copy with another metadata directory. */
     public QuorumConfig withDir(Path otherDir) {
         return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits, tls);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +41,14 @@ class VoterAddressOverridesTest {
         VoterAddressOverrides places = VoterAddressOverrides.UNKNOWN;
         for (String hosts : starts.split(";", -1)) {
             places = places.after(
-                    QuorumConfig.of(addresses(hosts).getFirst(), addresses(hosts), Path.of("unused"), ""),
+                    new QuorumConfig(
+                            addresses(hosts).getFirst(),
+                            addresses(hosts),
+                            Path.of("unused"),
+                            "",
+                            QuorumTimings.several(),
+                            QuorumConfig.Limits.STANDARD,
+                            Optional.empty()),
                     MEMBERS,
                     FOUNDERS);
         }

@@ -19,37 +19,11 @@ public record LogDumpOptions(
         boolean showsRecords,
         boolean isJson,
         boolean isCompacted) {
-    static final LogDumpOptions DEFAULTS = new LogDumpOptions("", false, 0, Long.MAX_VALUE, false, false, false);
-
     public LogDumpOptions {
         if (fromOffset < 0 || toOffset < fromOffset) {
             throw new IllegalArgumentException("--from " + fromOffset + " --to " + toOffset
                     + ": offsets are at least 0, and the second is not below the first");
         }
-    }
-
-    LogDumpOptions withPath(String newPath) {
-        return new LogDumpOptions(newPath, isVerifying, fromOffset, toOffset, showsRecords, isJson, isCompacted);
-    }
-
-    LogDumpOptions verifying() {
-        return new LogDumpOptions(path, true, fromOffset, toOffset, showsRecords, isJson, isCompacted);
-    }
-
-    public LogDumpOptions withRecords() {
-        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, true, isJson, isCompacted);
-    }
-
-    LogDumpOptions withRange(long from, long to) {
-        return new LogDumpOptions(path, isVerifying, from, to, showsRecords, isJson, isCompacted);
-    }
-
-    public LogDumpOptions asJson() {
-        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, true, isCompacted);
-    }
-
-    LogDumpOptions compacted() {
-        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, isJson, true);
     }
 
     /**

@@ -21,19 +21,58 @@ public final class Dumps {
         }
     }
 
+    /** The flags of a dump. None is set at first. */
+    public static final class Flags {
+        private boolean isVerifying;
+        private long fromOffset;
+        private long toOffset = Long.MAX_VALUE;
+        private boolean showsRecords;
+        private boolean isJson;
+        private boolean isCompacted;
+
+        Flags verifying() {
+            isVerifying = true;
+            return this;
+        }
+
+        public Flags withRecords() {
+            showsRecords = true;
+            return this;
+        }
+
+        Flags withRange(long from, long to) {
+            fromOffset = from;
+            toOffset = to;
+            return this;
+        }
+
+        public Flags asJson() {
+            isJson = true;
+            return this;
+        }
+
+        Flags compacted() {
+            isCompacted = true;
+            return this;
+        }
+
+        LogDumpOptions forPath(String path) {
+            return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, isJson, isCompacted);
+        }
+    }
+
     private Dumps() {}
 
     static Result verify(File path) throws IOException {
-        return run(path, LogDumpOptions::verifying);
+        return run(path, Flags::verifying);
     }
 
-    public static Result run(File path, UnaryOperator<LogDumpOptions> options, DumpedTopic... topics)
-            throws IOException {
+    public static Result run(File path, UnaryOperator<Flags> options, DumpedTopic... topics) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long problems;
         try (PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
             problems = LogDump.run(
-                    options.apply(LogDumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))),
+                    options.apply(new Flags()).forPath(ReadOnlyFiles.absolute(path.getPath())),
                     List.of(),
                     List.of(topics),
                     out);

@@ -96,7 +96,7 @@ final class FormatDocumentTest {
         Path journal = root.toPath().resolve("1122334455667788.journal");
         Files.write(journal, hex(blocks("journal.md", "## Example").getFirst()));
 
-        Dumps.Result result = Dumps.run(journal.toFile(), LogDumpOptions::withRecords);
+        Dumps.Result result = Dumps.run(journal.toFile(), Dumps.Flags::withRecords);
 
         assertThat(result.kind("journal-block"))
                 .singleElement()

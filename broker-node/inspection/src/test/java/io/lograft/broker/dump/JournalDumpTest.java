@@ -60,7 +60,7 @@ final class JournalDumpTest {
 
     @Test
     void showsBlocksEntriesAndRecords() throws IOException {
-        Dumps.Result result = Dumps.run(journalFile.toFile(), LogDumpOptions::withRecords);
+        Dumps.Result result = Dumps.run(journalFile.toFile(), Dumps.Flags::withRecords);
 
         assertThat(result.problems()).isZero();
         assertThat(result.kind("journal-block")).hasSize(1 + ROUNDS);
@@ -96,7 +96,7 @@ final class JournalDumpTest {
 
         assertThat(Dumps.verify(root).kind("notice"))
                 .anyMatch(line -> line.contains("offsets " + journaled + " are only in the journal"));
-        assertThat(Dumps.run(segment.getParent().toFile(), LogDumpOptions::withRecords)
+        assertThat(Dumps.run(segment.getParent().toFile(), Dumps.Flags::withRecords)
                         .kind("notice"))
                 .anyMatch(line -> line.contains("offsets " + journaled + " are in the journal"));
     }

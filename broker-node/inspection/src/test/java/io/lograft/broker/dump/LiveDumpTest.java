@@ -99,7 +99,7 @@ final class LiveDumpTest {
                         }
                     }
                 })) {
-            LogDump.run(LogDumpOptions.DEFAULTS.withPath(segment.toString()), List.of(), List.of(), out);
+            LogDump.run(new Dumps.Flags().forPath(segment.toString()), List.of(), List.of(), out);
         }
         assertThat(shown.get()).isBetween(2, batchCount / 2);
     }

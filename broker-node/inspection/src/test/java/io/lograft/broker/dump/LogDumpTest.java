@@ -43,7 +43,7 @@ final class LogDumpTest {
         SampleDirectory sample = SampleDirectory.open(root);
         Map<String, Long> before = files(root.toPath());
         assertThat(Dumps.verify(root).problems()).isZero();
-        assertThat(Dumps.run(root, LogDumpOptions::withRecords).problems()).isZero();
+        assertThat(Dumps.run(root, Dumps.Flags::withRecords).problems()).isZero();
         assertThat(files(root.toPath())).isEqualTo(before);
         sample.closeCleanly();
     }

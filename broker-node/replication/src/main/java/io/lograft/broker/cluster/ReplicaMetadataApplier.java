@@ -48,11 +48,6 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
         defaults = new ReplicaDefaults(brokerEpoch, defaults.log(), defaults.produce(), defaults.tier());
     }
 
-    /** Returns true once the broker has been unfenced, so that replicas may run. */
-    public boolean isActive() {
-        return isActive;
-    }
-
     @Override
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (!isActive) {

@@ -36,14 +36,6 @@ final class DirectoryMoveProgress {
         state = reply.isOk() ? MoveState.DONE : MoveState.FAILED;
     }
 
-    boolean isOver() {
-        return state == MoveState.DONE || state == MoveState.FAILED;
-    }
-
-    TopicPartition partition() {
-        return partition;
-    }
-
     LogDirectoryAdminOperations.Move snapshot() {
         return new LogDirectoryAdminOperations.Move(
                 partition, from, to, state, copiedBytes, totalBytes, Optional.ofNullable(failure));

@@ -60,10 +60,6 @@ public enum FindingKind {
         this.isSerious = isSerious;
     }
 
-    public boolean isSerious() {
-        return isSerious;
-    }
-
     /** A promotion waits at some serious findings, and is always refused at others. */
     public boolean canBeAccepted() {
         return switch (this) {

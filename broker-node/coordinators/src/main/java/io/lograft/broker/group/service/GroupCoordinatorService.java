@@ -60,16 +60,6 @@ public final class GroupCoordinatorService {
         return coordinators.handle(request, gone);
     }
 
-    /** Commits offsets in a transaction to which its coordinator has admitted the group. */
-    public CompletableFuture<GroupReply> commitInTransaction(GroupRequest.CommitInTransaction request) {
-        return coordinators.handle(request, new CompletableFuture<>());
-    }
-
-    /** Brings a transaction's marker to a group that is coordinated here. The sender repeats it after any refusal. */
-    public CompletableFuture<GroupReply> endTransaction(GroupRequest.EndTransaction marker) {
-        return coordinators.handle(marker, new CompletableFuture<>());
-    }
-
     /** Lists all groups that this broker coordinates. Fails rather than return an incomplete list. */
     public CompletableFuture<List<GroupOverview>> list() {
         return coordinators.list();

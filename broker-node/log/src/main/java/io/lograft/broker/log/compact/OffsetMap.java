@@ -67,12 +67,4 @@ public final class OffsetMap {
     private boolean isFree(int at) {
         return table[at + 2] == 0;
     }
-
-    public int count() {
-        return count;
-    }
-
-    public int keysMax() {
-        return keysMax;
-    }
 }

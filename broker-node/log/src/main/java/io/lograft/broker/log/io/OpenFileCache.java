@@ -29,11 +29,6 @@ public final class OpenFileCache {
         this.filesMax = filesMax;
     }
 
-    /** How many may be open. */
-    public int filesMax() {
-        return filesMax;
-    }
-
     /** How many are open now. */
     public synchronized int count() {
         return handles.size() + kept.size() + reservations;
