@@ -166,9 +166,14 @@ public final class UnservedRequestTracker {
         hasFailures = false;
     }
 
+    /** Returns true if no request waits, and no failure is remembered. */
+    public synchronized boolean isEmpty() {
+        return waiting.next == waiting && failing.isEmpty();
+    }
+
     /** Returns the flows that fail or wait now, and forgets the failures that were not repeated. */
     public synchronized List<Unserved> unserved() {
-        if (waiting.next == waiting && failing.isEmpty()) {
+        if (isEmpty()) {
             return List.of();
         }
         long nowMs = clock.getAsLong();

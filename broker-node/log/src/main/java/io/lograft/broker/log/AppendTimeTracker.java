@@ -158,6 +158,11 @@ final class AppendTimeTracker {
                 lastAppendMs);
     }
 
+    /** Returns for how long an updated tracker has nothing to do. A clock that is behind may catch up at any time. */
+    long idleMs(long nowMs) {
+        return times.isAfter(nowMs) ? 0 : saveAtMs - nowMs;
+    }
+
     boolean isSaveDue(long nowMs) {
         return nowMs >= saveAtMs;
     }

@@ -63,7 +63,7 @@ final class LogSegmentMaintenance {
     }
 
     boolean tick(long nowMs) throws IOException {
-        // Most logs are idle, and all of them come here once a second. The steps that free space come first.
+        // The steps that free space come first.
         boolean hasExpired =
                 contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
         if (dropBelowStart() || hasExpired) {
@@ -86,6 +86,18 @@ final class LogSegmentMaintenance {
             releasedAtMs = nowMs;
         }
         return rolls;
+    }
+
+    /** Returns for how long {@link #tick} has nothing to do while the log does not change. */
+    long idleMs(long nowMs) {
+        if (blocksToTick(nowMs) || contents.tail().holdsMemory()) {
+            return 0;
+        }
+        long untilRollMs = contents.active().msUntilOlderThan(contents.config().rollAgeMs(), nowMs);
+        long untilReleaseMs =
+                contents.segments().size() > 1 ? RELEASE_INTERVAL_MS - Math.abs(nowMs - releasedAtMs) : Long.MAX_VALUE;
+        return Math.min(
+                Math.min(untilRollMs, untilReleaseMs), contents.appendTimes().idleMs(nowMs));
     }
 
     private boolean isReleaseDue(long nowMs) {
@@ -169,6 +181,14 @@ final class LogSegmentMaintenance {
 
     void requestErasure() {
         toErase = contents.segments().getFirst();
+    }
+
+    /** A coordinator's log has a plan even without a closed segment, because the compactor watches it for the next one. */
+    boolean mayHaveCompactionPlan() {
+        boolean hasSegments =
+                contents.segments().size() > 1 || contents.config().isOfCoordinator();
+        return toErase == contents.segments().getFirst()
+                || (hasSegments && contents.config().cleanup().compacts());
     }
 
     Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {

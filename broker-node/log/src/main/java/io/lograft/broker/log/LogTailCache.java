@@ -83,9 +83,13 @@ final class LogTailCache {
         to = count;
     }
 
+    boolean holdsMemory() {
+        return slots.length > 0;
+    }
+
     /** Drops the batches appended before this time; true if there was anything in memory. */
     boolean expire(long beforeMs) {
-        boolean hasAny = slots.length > 0;
+        boolean hasAny = holdsMemory();
         while (from < to && slots[from].appendedMs() < beforeMs) {
             dropFirst();
         }

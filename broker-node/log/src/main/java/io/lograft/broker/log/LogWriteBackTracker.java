@@ -31,6 +31,10 @@ final class LogWriteBackTracker {
         policy.tick();
     }
 
+    boolean needsTicks() {
+        return policy.needsTicks();
+    }
+
     /** Takes a flush round that has counted. */
     void flushed(PartitionFlushRound round) {
         followActiveSegment();

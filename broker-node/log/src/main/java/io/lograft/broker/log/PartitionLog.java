@@ -378,6 +378,19 @@ public final class PartitionLog {
     }
 
     /**
+     * Returns for how long {@link #tick}, {@link #expireProducers}, {@link #updateAppendTimes} and
+     * {@link PeerCompaction#nextRequest} have nothing to do while the log does not change. Call it after them.
+     */
+    public long idleMs(long nowMs) {
+        if (writeBacks.needsTicks() || truncation.isUnfinished()) {
+            return 0;
+        }
+        long ofProducers =
+                contents.budgeted().idleMs(contents.config().producerExpiry().toMillis(), nowMs);
+        return Math.min(Math.min(maintenance.idleMs(nowMs), peerCompaction.idleMs(nowMs)), ofProducers);
+    }
+
+    /**
      * Expires idle producers. Call it only with a trusted time: a wrong clock would expire them all, and their retries
      * would be appended again.
      */
@@ -497,6 +510,11 @@ public final class PartitionLog {
     /** How much there is to compact below the last stable offset; nothing if the topic is not compacted and no erasure is due. */
     public Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
         return maintenance.compactionPlan(highWatermark, nowMs);
+    }
+
+    /** Returns false if no {@link #compactionPlan} can find work until the log or its settings change. */
+    public boolean mayHaveCompactionPlan() {
+        return maintenance.mayHaveCompactionPlan();
     }
 
     /** Begins a compaction by a plan made in the same turn; at most one at a time. */

@@ -23,10 +23,22 @@ public final class PeerCompaction {
 
     /** Returns the offset to which the other replicas are to be compacted, if they must be asked now. */
     public OptionalLong nextRequest(long nowMs) {
-        return contents.config().cleanup().compacts()
-                        && contents.config().cleanup().allows(Deletion.TOMBSTONES)
+        return removesTombstones()
                 ? compactions.hold().nextRequest(compactions.nextHorizonMs(), nowMs)
                 : OptionalLong.empty();
+    }
+
+    /** Returns for how long {@link #nextRequest} stays empty at least, while the log does not change. */
+    long idleMs(long nowMs) {
+        long horizonMs = compactions.nextHorizonMs();
+        return removesTombstones() && !compactions.hold().releases(horizonMs)
+                ? Math.max(horizonMs, nowMs) - nowMs
+                : Long.MAX_VALUE;
+    }
+
+    private boolean removesTombstones() {
+        return contents.config().cleanup().compacts()
+                && contents.config().cleanup().allows(Deletion.TOMBSTONES);
     }
 
     /** Returns true if the last compaction had to keep expired tombstones for the other replicas. */

@@ -76,6 +76,17 @@ final class ProducerStateLimiter implements AutoCloseable {
     }
 
     /**
+     * Returns for how long {@link #expire} has nothing to do. While the budget is short, that depends on the other logs, so
+     * it is 0.
+     */
+    long idleMs(long expiryMs, long nowMs) {
+        if (states.count() == 0) {
+            return Long.MAX_VALUE;
+        }
+        return budget.idleMsMax(expiryMs) < expiryMs ? 0 : states.msUntilExpiry(expiryMs, nowMs);
+    }
+
+    /**
      * Forgets a producer that has expired in the log which this one copies. That needs no snapshot, because a replay
      * dates the producer by the inherited append times.
      */

@@ -130,6 +130,11 @@ final class Segment {
         return !isEmpty() && nowMs - firstAppendMs >= ageMs;
     }
 
+    /** Returns the time until {@link #isOlderThan} holds, if nothing is appended. */
+    long msUntilOlderThan(long ageMs, long nowMs) {
+        return isEmpty() ? Long.MAX_VALUE : ageMs - Math.max(0, nowMs - firstAppendMs);
+    }
+
     void firstAppendAt(long ms) {
         firstAppendMs = ms;
     }

@@ -78,11 +78,15 @@ final class WriteBackPolicy {
         isOutdated = isBuffering;
     }
 
-    /** Must be called about once a second. */
+    /** Must be called about once a second while {@link #needsTicks}. */
     void tick() {
         bytesOfLastSecond = bytesOfThisSecond;
         bytesOfThisSecond = 0;
         waitsForTick = false;
+    }
+
+    boolean needsTicks() {
+        return isBuffering || waitsForTick || bytesOfThisSecond > 0 || bytesOfLastSecond > 0;
     }
 
     boolean isBuffering() {

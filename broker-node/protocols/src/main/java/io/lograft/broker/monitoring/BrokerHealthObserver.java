@@ -39,6 +39,22 @@ public final class BrokerHealthObserver {
         void observe(HealthObservations observations);
     }
 
+    /** A partition that the metadata let this broker lead. */
+    private static final class Leadership {
+        private final TopicPartition name;
+
+        /** The replica as it was last found. One that has stopped since then no longer serves, and is looked up again. */
+        private Optional<ReplicaRuntime> replica = Optional.empty();
+
+        private Leadership(TopicPartition name) {
+            this.name = name;
+        }
+
+        private boolean isServed() {
+            return replica.isPresent() && replica.get().view().isLeader();
+        }
+    }
+
     private final BrokerId self;
     private final Supplier<ClusterImage> metadata;
     private final LocalReplicaRegistry replicas;
@@ -49,7 +65,7 @@ public final class BrokerHealthObserver {
     private final List<Source> sources = new ArrayList<>();
     private HealthObservations lastPass;
     private long ledIndex = -1;
-    private Map<PartitionId, TopicPartition> led = Map.of();
+    private Map<PartitionId, Leadership> led = Map.of();
 
     public BrokerHealthObserver(
             BrokerId self,
@@ -73,9 +89,14 @@ public final class BrokerHealthObserver {
     /** Returns the observations and the damage. Call it every few seconds, because it also times the conditions. */
     public synchronized DescribeHealthResponse observe() {
         ClusterImage image = metadata.get();
-        HealthObservations observations = lastPass.next(clock.nowMs());
+        long nowMs = clock.nowMs();
+        HealthObservations observations = lastPass.next(nowMs);
         observeLeaders(image, observations);
-        replicas.all().forEach(replica -> observeReplica(image, replica, observations));
+        for (ReplicaRuntime replica : replicas.all()) {
+            if (!replica.isRestingAt(nowMs) || !replica.unserved().isEmpty()) {
+                observeReplica(image, replica, observations);
+            }
+        }
         sources.forEach(source -> source.observe(observations));
         lastPass = observations;
         return DescribeHealthResponse.newBuilder()
@@ -89,26 +110,28 @@ public final class BrokerHealthObserver {
             ledIndex = image.index();
             led = ledPartitions(image);
         }
-        led.forEach((id, name) -> {
-            Optional<ReplicaRuntime> replica = replicas.find(id);
-            if (replica.filter(running -> running.view().isLeader()).isEmpty()) {
+        led.forEach((id, leadership) -> {
+            if (!leadership.isServed()) {
+                leadership.replica = replicas.find(id);
+            }
+            if (!leadership.isServed()) {
                 observations.addCondition(
                         Problem.LEADER_NOT_SERVING,
-                        Optional.of(name),
+                        Optional.of(leadership.name),
                         "all requests",
-                        replica.isEmpty() ? "its replica is not open" : "its replica has not taken over");
+                        leadership.replica.isEmpty() ? "its replica is not open" : "its replica has not taken over");
             }
         });
     }
 
-    private Map<PartitionId, TopicPartition> ledPartitions(ClusterImage image) {
-        Map<PartitionId, TopicPartition> names = new HashMap<>();
+    private Map<PartitionId, Leadership> ledPartitions(ClusterImage image) {
+        Map<PartitionId, Leadership> names = new HashMap<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isLedBy(self) && !topic.isProbe()) {
                     names.put(
                             new PartitionId(topic.id(), partition.partition()),
-                            new TopicPartition(topic.name(), partition.partition()));
+                            new Leadership(new TopicPartition(topic.name(), partition.partition())));
                 }
             }
         }

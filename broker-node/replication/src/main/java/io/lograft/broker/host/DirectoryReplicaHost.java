@@ -5,7 +5,6 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.NonOverlappingTask;
 import io.lograft.broker.concurrent.ThreadSource;
-import io.lograft.broker.concurrent.TimeSlicedIteration;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.log.PartitionLog;
@@ -50,7 +49,6 @@ import java.util.stream.Stream;
  * storage thread.
  */
 public final class DirectoryReplicaHost {
-    private static final long LOG_TICK_MS = 1_000;
     private static final long SPACE_CHECK_MS = 250;
 
     /**
@@ -137,9 +135,6 @@ public final class DirectoryReplicaHost {
                             checkpoints::recordSoon,
                             journal,
                             directory.writeBuffers()));
-            TimeSlicedIteration<ReplicaRuntime> ticks =
-                    new TimeSlicedIteration<>(loop, running.values(), each -> tickLog(each, loop));
-            loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
         }
         setup.loops()
                 .loopFor(0)
@@ -305,15 +300,9 @@ public final class DirectoryReplicaHost {
         return Optional.ofNullable(running.get(id));
     }
 
-    private static void tickLog(ReplicaRuntime runtime, EventLoop loop) {
-        if (runtime.loop() == loop && !runtime.isStopped()) {
-            runtime.tickLog();
-        }
-    }
-
-    /** Writes the checkpoints of all replicas; to be called every few seconds. */
+    /** Writes the checkpoints that have changed; to be called every few seconds. */
     public CompletableFuture<Void> checkpoint() {
-        return checkpoints.write();
+        return checkpoints.writeChanged(setup.loops().loopFor(0).clock().nowMs());
     }
 
     /**

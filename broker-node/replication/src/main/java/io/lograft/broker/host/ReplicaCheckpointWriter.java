@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +57,9 @@ final class ReplicaCheckpointWriter {
         this.replicas = replicas;
     }
 
-    /** Collects and writes the checkpoints of all replicas. Any thread. */
-    CompletableFuture<Void> write() {
-        return write(replicas.values());
+    /** Writes the checkpoints that have changed. A replica does not rest until its own is written. Any thread. */
+    CompletableFuture<Void> writeChanged(long nowMs) {
+        return write(() -> replicas.values().stream().filter(runtime -> !runtime.isRestingAt(nowMs)));
     }
 
     /**
@@ -70,19 +72,16 @@ final class ReplicaCheckpointWriter {
                 List<PartitionId> now = List.copyOf(moved);
                 now.forEach(moved::remove);
                 if (!now.isEmpty()) {
-                    write(now.stream()
-                            .map(replicas::get)
-                            .filter(Objects::nonNull)
-                            .toList());
+                    write(() -> now.stream().map(replicas::get).filter(Objects::nonNull));
                 }
             });
         }
     }
 
-    private CompletableFuture<Void> write(Collection<ReplicaRuntime> runtimes) {
+    private CompletableFuture<Void> write(Supplier<Stream<ReplicaRuntime>> runtimes) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         storage.execute(() -> {
-            waiting.add(() -> collect(runtimes, done));
+            waiting.add(() -> collect(runtimes.get().toList(), done));
             writeNext();
         });
         return done;

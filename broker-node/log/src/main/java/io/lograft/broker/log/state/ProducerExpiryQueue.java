@@ -66,6 +66,11 @@ final class ProducerExpiryQueue {
         open.forEach(this::add);
     }
 
+    /** Returns a time that is not after the last append of any producer in the queue. */
+    long oldestMs() {
+        return queue.isEmpty() ? Long.MAX_VALUE : queue.element().queuedMs;
+    }
+
     void trimToSize() {
         queue = new PriorityQueue<>(queue);
     }

@@ -387,6 +387,16 @@ public final class ProducerStates {
         expire(namedExpiry, beforeMs, 0);
     }
 
+    /** Returns a time within which neither {@link #expireSurplus} nor an expiry after {@code expiryMs} forgets a producer. */
+    public long msUntilExpiry(long expiryMs, long nowMs) {
+        if (transactionalExpiry.size() > PRODUCERS_AIM) {
+            return 0;
+        }
+        long oldestMs =
+                Math.min(Math.min(plainExpiry.oldestMs(), transactionalExpiry.oldestMs()), namedExpiry.oldestMs());
+        return expiryMs - (nowMs - Math.min(oldestMs, nowMs));
+    }
+
     /**
      * Expires producers that have been idle since before this time, except named ones, which may resend after a
      * restart.

@@ -24,7 +24,6 @@ import java.nio.channels.ClosedChannelException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ import org.slf4j.event.Level;
  * {@link CompactionScheduler} chooses a replica again. The partition loops own the logs, so they plan each compaction
  * and swap in its segments. A replica whose compaction fails is skipped for a backoff period.
  *
- * <p>All replicas are planned once in each backoff period. A replica is also planned after its run, and a coordinator's
+ * <p>All replicas that may need it are planned once in each backoff period. A replica is also planned after its run, and a coordinator's
  * log as soon as it has closed a segment.
  *
  * <p>{@link #start}, {@link #limitTo} and {@link #close} may be called by any thread; all else belongs to the compactor's thread.
@@ -203,7 +202,10 @@ public final class Compactor implements AutoCloseable {
     }
 
     private void planAll() throws InterruptedException {
-        Set<ReplicaRuntime> present = new HashSet<>(replicas);
+        long nowMs = clock.nowMs();
+        Set<ReplicaRuntime> present = replicas.stream()
+                .filter(replica -> replica.storage().mayNeedCompactionAt(nowMs))
+                .collect(Collectors.toSet());
         scheduler.retain(present::contains);
         coordinatorLogs.keySet().retainAll(present);
         setAside.keySet().retainAll(present.stream().map(ReplicaRuntime::id).collect(Collectors.toSet()));

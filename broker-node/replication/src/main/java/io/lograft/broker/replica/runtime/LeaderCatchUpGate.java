@@ -152,6 +152,10 @@ public final class LeaderCatchUpGate {
         }
     }
 
+    boolean isWaiting() {
+        return pendingLeadership != null;
+    }
+
     void stop() {
         pendingLeadership = null;
     }

@@ -66,7 +66,7 @@ final class PartitionFlushScheduler {
         wantedMode = mode;
     }
 
-    /** Starts any flush that is due. Must be called about once a second. */
+    /** Starts any flush that is due. Must be called about once a second while {@link #isWaiting}. */
     void tick() {
         // A write that found no room may have closed a segment, which cannot be deleted before its round.
         isWanted |= log.hasMuchToFlush();
@@ -74,6 +74,11 @@ final class PartitionFlushScheduler {
         isWanted |= ticks == 0 && log.hasUnwrittenEpochs();
         isLazyRoundDue |= ticks == 0 && isWanted;
         startIfNeeded();
+    }
+
+    /** Returns true if a later {@link #tick} may have to start a flush. */
+    boolean isWaiting() {
+        return (isWanted && log.needsFlush()) || log.hasMuchToFlush() || log.hasUnwrittenEpochs();
     }
 
     /** Records that written data needs to be flushed. */

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 public final class PartitionLoopContext {
     private final EventLoop loop;
     private final RetentionSchedule retention;
+    private final ReplicaTicker ticker;
     private final Consumer<PartitionId> recorder;
     private final JournalFlushBatcher journal;
     private final WriteBufferPool writeBuffers;
@@ -47,6 +48,7 @@ public final class PartitionLoopContext {
         this.loop = loop;
         this.retention = retention;
         this.recorder = recorder;
+        this.ticker = new ReplicaTicker(loop, retention.isClockSound());
         loop.afterEachBatch(this::endBatch);
     }
 
@@ -56,6 +58,10 @@ public final class PartitionLoopContext {
 
     RetentionSchedule retention() {
         return retention;
+    }
+
+    ReplicaTicker ticker() {
+        return ticker;
     }
 
     /** Schedules a checkpoint of the partition's new log start. */

@@ -71,6 +71,11 @@ final class RecordDeletionGate {
         }
     }
 
+    /** Returns true if a deletion waits. A paused one does not count, because only new settings end a pause. */
+    boolean isWaiting() {
+        return !deletions.isEmpty();
+    }
+
     /** Returns the greatest offset below which records wait to be deleted, or 0. */
     long wantedStartOffset() {
         return deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max);

@@ -25,8 +25,10 @@ public final class ReplicaFileMaintenance {
     private final PartitionFlushScheduler flushes;
     private final RetentionEnforcer retention;
     private final SegmentDeleter deleter;
+    private final ReplicaTicker.Entry ticks;
 
     private volatile boolean areFilesHeld;
+    private volatile boolean mayHaveCompactionPlan;
     private boolean isStopped;
     /** The checkpoint that is on disk; null as long as none of this replica is. */
     private ReplicaCheckpoint recorded;
@@ -35,7 +37,9 @@ public final class ReplicaFileMaintenance {
             ReplicaContext context,
             PartitionReplica replica,
             PartitionFlushScheduler flushes,
-            RetentionEnforcer retention) {
+            RetentionEnforcer retention,
+            ReplicaTicker.Entry ticks) {
+        this.ticks = ticks;
         this.context = context;
         this.replica = replica;
         this.log = context.log();
@@ -54,7 +58,7 @@ public final class ReplicaFileMaintenance {
 
     /** Returns how far retention is behind. Any thread. */
     public RetentionDelay retentionDelay() {
-        RetentionDelay ofChecks = retention.delay();
+        RetentionDelay ofChecks = retention.delay(ticks.restEndMs());
         long backlogMs = deleter.backlogMs();
         return backlogMs > ofChecks.durationMs()
                 ? new RetentionDelay(backlogMs, "the disk deletes segments too slowly")
@@ -116,6 +120,24 @@ public final class ReplicaFileMaintenance {
             context.storageFailed(failed);
         }
         deleter.deleteDiscarded();
+    }
+
+    /**
+     * Returns for how long {@link #tick} has nothing to do, unless a task or an event comes first. Each step of a tick must
+     * have its condition here.
+     */
+    long idleMs() {
+        if (flushes.isWaiting() || deleter.isBusy() || !log.damage().known().isEmpty() || changedCheckpoint() != null) {
+            return 0;
+        }
+        mayHaveCompactionPlan = log.mayHaveCompactionPlan();
+        return Math.min(
+                retention.idleMs(replica), log.idleMs(context.loop().clock().wallMs()));
+    }
+
+    /** Returns false if the replica rests at this monotonic time, and has nothing to compact or erase. Any thread. */
+    public boolean mayNeedCompactionAt(long nowMs) {
+        return nowMs >= ticks.restEndMs() || mayHaveCompactionPlan;
     }
 
     /**

@@ -63,6 +63,11 @@ public final class ReplicaRemoteStorage {
         deletions.tick(nowMs);
     }
 
+    /** Returns true while {@link #tick} may have something to do. */
+    boolean isWaiting() {
+        return catchUp.isWaiting() || deletions.isWaiting();
+    }
+
     void stop() {
         isStopped = true;
         catchUp.stop();

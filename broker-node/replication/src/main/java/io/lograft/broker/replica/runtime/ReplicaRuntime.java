@@ -66,6 +66,7 @@ public final class ReplicaRuntime {
     private final ReplicaFileMaintenance storage;
     private final LocalReplicaStateQueries queries;
     private final ReplicaTimer timer;
+    private final ReplicaTicker.Entry ticks;
     private final BrokerId broker;
     private final FollowerConsumerTracker followerReaders;
     private final ReplicaTrafficMeter traffic = new ReplicaTrafficMeter();
@@ -99,8 +100,9 @@ public final class ReplicaRuntime {
         log.peerCompaction().enable();
         produceCheck = new ProducedBatchValidator(spec.produce());
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
+        ticks = loopContext.ticker().add(this::tick);
         ReplicaTaskExecutor loop = new ReplicaTaskExecutor(
-                loopContext.loop(), dependencies.threads().changes(), this::touch);
+                loopContext.loop(), dependencies.threads().changes(), ticks::wake, this::touch);
         context = new ReplicaContext(spec.id(), spec.name(), log, loopContext, loop, dependencies, this::on);
         driver = new StateMachineDriver<>(
                 replica::on, this::execute, loopContext.loop().clock()::nowMs, parts.interceptor());
@@ -115,7 +117,7 @@ public final class ReplicaRuntime {
 
         retention = new RetentionEnforcer(context, spec.log().cleanup(), loopContext.retention());
         remote = new ReplicaRemoteStorage(context, replica, requests, flushes, retention);
-        storage = new ReplicaFileMaintenance(context, replica, flushes, retention);
+        storage = new ReplicaFileMaintenance(context, replica, flushes, retention, ticks);
         queries = new LocalReplicaStateQueries(context, replica, this::isStopped);
         timer = new ReplicaTimer(context, replica);
         unserved = new UnservedRequestTracker(loopContext.loop().clock()::nowMs);
@@ -415,6 +417,7 @@ public final class ReplicaRuntime {
     }
 
     private void touch() {
+        ticks.wake();
         if (!isTouched) {
             isTouched = true;
             context.loopContext().touched(this);
@@ -551,6 +554,7 @@ public final class ReplicaRuntime {
         isStopped = true;
         driver.stop();
         timer.stop();
+        ticks.stop();
         logEffects.recordSaver().stop();
         context.dependencies().leaders().forget(id());
         view = ReplicaReadBounds.NOTHING;
@@ -561,12 +565,21 @@ public final class ReplicaRuntime {
         context.loop().runWithLog(() -> storage.stop(() -> idle.complete(null)));
     }
 
-    /** Does the work on the log that depends on time alone, about once a second. Loop only. */
-    public void tickLog() {
+    /** Does the work that depends on time alone, and returns for how long there is no more. */
+    private long tick() {
         if (!context.loop().isLogLent()) {
             remote.tick();
             storage.tick();
         }
+        return context.loop().isLogLent() || remote.isWaiting() ? 0 : storage.idleMs();
+    }
+
+    /**
+     * Returns true if the replica rests at this monotonic time. Its checkpoint is then written, nothing holds or delays
+     * its deletions, and it has had no task or event since that was found. Any thread.
+     */
+    public boolean isRestingAt(long nowMs) {
+        return nowMs < ticks.restEndMs();
     }
 
     /** Reports a failed read if the cause is damage to this replica's files. Any thread. */

@@ -21,6 +21,7 @@ final class ReplicaTaskExecutor implements Executor {
 
     private final EventLoop loop;
     private final Executor disk;
+    private final Runnable beforeTask;
     private final Runnable logReturned;
     /** The queued blocking changes. The first is running. */
     private final Queue<Runnable> changes = new ArrayDeque<>(0);
@@ -38,8 +39,9 @@ final class ReplicaTaskExecutor implements Executor {
         }
     }
 
-    /** {@code logReturned} runs on the loop after each change. */
-    ReplicaTaskExecutor(EventLoop loop, Executor disk, Runnable logReturned) {
+    /** {@code beforeTask} runs on the loop before each task, and {@code logReturned} after each change. */
+    ReplicaTaskExecutor(EventLoop loop, Executor disk, Runnable beforeTask, Runnable logReturned) {
+        this.beforeTask = beforeTask;
         this.loop = loop;
         this.disk = disk;
         this.logReturned = logReturned;
@@ -94,6 +96,7 @@ final class ReplicaTaskExecutor implements Executor {
 
     /** Runs the task now, or when the log is back. Loop only. */
     void runWithLog(Runnable task) {
+        beforeTask.run();
         if (isRefusing && task instanceof Refusable request) {
             request.refusal().run();
         } else if (isLogLent()) {

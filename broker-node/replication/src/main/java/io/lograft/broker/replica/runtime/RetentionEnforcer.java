@@ -136,6 +136,18 @@ final class RetentionEnforcer {
         holds = replica.isLeader() ? presentHolds(log, nowMs) : List.of();
     }
 
+    /** Returns for how long {@link #tick} has nothing to do. Holds and obstacles may end at any time, without an event. */
+    long idleMs(PartitionReplica replica) {
+        if (!holds.isEmpty()
+                || !isClockSound()
+                || !blockedReason.isEmpty()
+                || !overdue.blockedReason().isEmpty()) {
+            return 0;
+        }
+        long dueMs = replica.isLeader() ? Math.min(nextCheckMs, nextSearchMs) : nextSearchMs;
+        return dueMs - partition.loop().clock().nowMs();
+    }
+
     /** Returns the holds that do not wait for retention to become due. */
     private DeletionGate immediateHolds() {
         return config.gate()
@@ -176,10 +188,13 @@ final class RetentionEnforcer {
         return holds;
     }
 
-    /** Returns for how long retention has not been applied. That is about a second if all is well. Any thread. */
-    ReplicaFileMaintenance.RetentionDelay delay() {
-        return new ReplicaFileMaintenance.RetentionDelay(
-                partition.loop().clock().nowMs() - unblockedMs, blockedReason);
+    /**
+     * Returns for how long retention has not been applied, where the time until {@code restEndMs} does not count. That is
+     * at most about a second if all is well. Any thread.
+     */
+    ReplicaFileMaintenance.RetentionDelay delay(long restEndMs) {
+        long delayMs = partition.loop().clock().nowMs() - Math.max(unblockedMs, restEndMs);
+        return new ReplicaFileMaintenance.RetentionDelay(Math.max(0, delayMs), blockedReason);
     }
 
     /** Returns how long records stay on the brokers, or -1 if they do not expire there. */

@@ -75,6 +75,10 @@ final class SegmentDeleter {
         deleteNext();
     }
 
+    boolean isBusy() {
+        return busySinceMs != IDLE;
+    }
+
     /** Returns for how long there have always been segments to delete. Any thread. */
     long backlogMs() {
         long sinceMs = busySinceMs;
