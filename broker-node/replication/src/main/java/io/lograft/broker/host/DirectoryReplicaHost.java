@@ -33,10 +33,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -102,7 +105,7 @@ public final class DirectoryReplicaHost {
     private final FreeSpaceWatch freeSpace;
 
     /** Changed by the storage thread. */
-    private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
+    private final NavigableMap<PartitionId, ReplicaRuntime> running = new ConcurrentSkipListMap<>();
 
     /** Replicas that have stopped for a move, until their logs are closed. Owned by: storage thread. */
     private final List<ReplicaRuntime> releasing = new ArrayList<>();
@@ -294,6 +297,11 @@ public final class DirectoryReplicaHost {
     /** The replicas that run in this directory. */
     Collection<ReplicaRuntime> replicas() {
         return running.values();
+    }
+
+    /** The ids of the {@link #replicas}, as a view. */
+    NavigableSet<PartitionId> replicaIds() {
+        return running.navigableKeySet();
     }
 
     Optional<ReplicaRuntime> replica(PartitionId id) {

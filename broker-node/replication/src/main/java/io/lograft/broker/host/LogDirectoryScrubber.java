@@ -15,11 +15,11 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.NavigableSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,8 +114,8 @@ public final class LogDirectoryScrubber {
 
     private final class Directory implements Scrub.Directory {
         @Override
-        public Stream<PartitionId> replicas() {
-            return host.replicas().replicas().stream().map(ReplicaRuntime::id);
+        public NavigableSet<PartitionId> replicas() {
+            return host.replicas().replicaIds();
         }
 
         @Override

@@ -1,9 +1,8 @@
 package io.lograft.broker.host.scrub;
 
 import io.lograft.model.PartitionId;
-import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The scrub of one log directory, which periodically verifies all stored batches, replica by replica in the order of
@@ -16,7 +15,8 @@ import java.util.stream.Stream;
 public final class Scrub {
     /** What the scrub does with its log directory. Each method waits until it is done. */
     public interface Directory {
-        Stream<PartitionId> replicas();
+        /** Returns the ids of the replicas that run now, without copying them. */
+        NavigableSet<PartitionId> replicas();
 
         /** Returns false while nothing may be verified. */
         boolean isReady();
@@ -63,12 +63,12 @@ public final class Scrub {
     public void restAndScrub() {
         restUntilReady();
         if (progress.pass().isEmpty() && isPassDue()) {
-            continueWith(directory.replicas(), directory.wallMs());
+            continueWith(directory.replicas().stream().findFirst(), directory.wallMs());
         }
         while (progress.pass().isPresent()) {
             PartitionId id = progress.pass().get().id();
             verifyReplica();
-            continueWith(directory.replicas().filter(other -> other.compareTo(id) > 0), progress.beganMs());
+            continueWith(Optional.ofNullable(directory.replicas().higher(id)), progress.beganMs());
         }
     }
 
@@ -101,10 +101,9 @@ public final class Scrub {
         }
     }
 
-    /** Continues with the first of these replicas, or ends the pass if there is none. */
-    private void continueWith(Stream<PartitionId> remaining, long beganMs) {
-        Optional<ScrubProgress.Point> next =
-                remaining.min(Comparator.naturalOrder()).map(id -> new ScrubProgress.Point(id, 0));
+    /** Continues with this replica, or ends the pass if there is none. */
+    private void continueWith(Optional<PartitionId> replica, long beganMs) {
+        Optional<ScrubProgress.Point> next = replica.map(id -> new ScrubProgress.Point(id, 0));
         progress = new ScrubProgress(beganMs, next.isEmpty() ? directory.wallMs() : progress.endedMs(), next);
     }
 }

@@ -9,9 +9,14 @@ import io.lograft.model.TopicId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Spliterator;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +28,7 @@ final class ScrubTest {
 
     private final Queue<Scrub.Step> results = new ArrayDeque<>();
     private final List<Point> verified = new ArrayList<>();
-    private List<PartitionId> replicas = List.of(FIRST);
+    private NavigableSet<PartitionId> replicas = new TreeSet<>(List.of(FIRST));
     private ScrubProgress recorded = ScrubProgress.NONE;
     private long readyAtMs;
     private long nowMs;
@@ -31,8 +36,8 @@ final class ScrubTest {
     /** A rest takes a millisecond. The broker is killed when a step has no prepared result. */
     private final Scrub.Directory directory = new Scrub.Directory() {
         @Override
-        public Stream<PartitionId> replicas() {
-            return replicas.stream();
+        public NavigableSet<PartitionId> replicas() {
+            return replicas;
         }
 
         @Override
@@ -79,12 +84,37 @@ final class ScrubTest {
 
     @Test
     void aPassSkipsAStoppedReplicaAndContinuesAfterARestart() {
-        replicas = List.of(FIRST, SECOND);
+        replicas = new TreeSet<>(List.of(FIRST, SECOND));
         assertThatThrownBy(() -> scrub(Scrub.Step.skipped(new Point(FIRST, 0)), step(3, 10)))
                 .isInstanceOf(NoSuchElementException.class);
         assertThat(verified).startsWith(new Point(FIRST, 0), new Point(SECOND, 0));
         restart(recorded.lines());
         assertThat(scrub(step(10, 10))).containsExactly(new Point(SECOND, 3));
+    }
+
+    @Test
+    void aPassDoesNotSearchAllReplicasForTheNextOne() {
+        int count = 1_000;
+        AtomicInteger comparisons = new AtomicInteger();
+        replicas =
+                new TreeSet<>((one, other) -> {
+                    comparisons.incrementAndGet();
+                    return one.compareTo(other);
+                }) {
+                    @Override
+                    public Spliterator<PartitionId> spliterator() {
+                        comparisons.addAndGet(size());
+                        return super.spliterator();
+                    }
+                };
+        IntStream.range(0, count).forEach(number -> replicas.add(new PartitionId(FIRST.topic(), number)));
+        comparisons.set(0);
+
+        List<Point> points =
+                scrub(Stream.generate(() -> step(1, 1)).limit(count).toArray(Scrub.Step[]::new));
+
+        assertThat(points).extracting(Point::id).containsExactlyElementsOf(List.copyOf(replicas));
+        assertThat(comparisons).hasValueLessThan(30 * count);
     }
 
     @Test
@@ -110,7 +140,7 @@ final class ScrubTest {
 
     @Test
     void aDirectoryWithoutReplicasEndsItsPassAtOnce() {
-        replicas = List.of();
+        replicas = new TreeSet<>(List.of());
         assertThat(scrub()).isEmpty();
         scrub();
         assertThat(recorded).isEqualTo(new ScrubProgress(1, 1, Optional.empty()));
