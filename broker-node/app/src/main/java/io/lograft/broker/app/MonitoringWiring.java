@@ -101,7 +101,7 @@ final class MonitoringWiring {
         settings = parts.settings();
         BrokerHooks hooks = options.hooks();
         backlogs = hooks.backlogSources();
-        traffic = new TopicTrafficCounters(parts.registry(), clock.nowMs());
+        traffic = TopicTrafficCounters.attach(parts.registry(), clock.nowMs());
         worker = new BlockingTaskPool("operations", 1, fatal);
         PeerCalls peers = parts.peers();
         leaders = new LagOffsetFetcher(

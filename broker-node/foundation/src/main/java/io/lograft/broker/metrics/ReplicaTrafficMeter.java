@@ -30,18 +30,41 @@ public final class ReplicaTrafficMeter {
     private final AtomicLong producedBytes = new AtomicLong();
     private final AtomicLong fetchedBytes = new AtomicLong();
     private volatile Flow rates = Flow.NONE;
+    private volatile Runnable sampleRequest = () -> {};
+    private volatile boolean isSampleRequested;
+
+    /**
+     * Sets a listener that asks for one call of {@link #sample}. It runs on any thread when there is something to count, or
+     * a rate that has to fall.
+     */
+    public void requestSamplesBy(Runnable listener) {
+        sampleRequest = listener;
+        if (isSampleRequested) {
+            listener.run();
+        }
+    }
+
+    private void requestSample() {
+        if (!isSampleRequested) {
+            isSampleRequested = true;
+            sampleRequest.run();
+        }
+    }
 
     public void produced(int records, int bytes) {
         producedRecords.addAndGet(records);
         producedBytes.addAndGet(bytes);
+        requestSample();
     }
 
     public void fetched(int bytes) {
         fetchedBytes.addAndGet(bytes);
+        requestSample();
     }
 
     /** Returns the counts since the last call, {@code passedMs} ago, and updates the rates. */
     public Flow sample(long passedMs) {
+        isSampleRequested = false;
         Flow before = rates;
         if (producedBytes.get() == 0
                 && fetchedBytes.get() == 0
@@ -53,6 +76,7 @@ public final class ReplicaTrafficMeter {
                 fetchedBytes.getAndSet(0));
         double kept = Math.exp(-passedMs / DECAY_TIME_MS);
         rates = before.times(kept).plus(counted.times((1 - kept) * 1_000 / Math.max(1, passedMs)));
+        requestSample();
         return counted;
     }
 

@@ -2,6 +2,8 @@ package io.lograft.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,5 +19,24 @@ class ReplicaTrafficMeterTest {
 
         IntStream.range(0, 200).forEach(i -> traffic.sample(1_000));
         assertThat(traffic.rates()).isEqualTo(ReplicaTrafficMeter.Flow.NONE);
+    }
+
+    @Test
+    void aMeterAsksForSamplesOnlyFromItsFirstTrafficUntilItsRatesAreNothing() {
+        ReplicaTrafficMeter traffic = new ReplicaTrafficMeter();
+        AtomicInteger requests = new AtomicInteger();
+        traffic.requestSamplesBy(requests::incrementAndGet);
+        assertThat(requests).hasValue(0);
+
+        for (Runnable use : List.<Runnable>of(() -> traffic.produced(1, 100), () -> traffic.fetched(100))) {
+            use.run();
+            use.run();
+            assertThat(requests).hasValue(1);
+            for (int samples = 0; requests.getAndSet(0) > 0; samples++) {
+                assertThat(samples).isLessThan(200);
+                traffic.sample(1_000);
+            }
+            assertThat(traffic.rates()).isEqualTo(ReplicaTrafficMeter.Flow.NONE);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.TopicId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,26 +17,55 @@ import java.util.concurrent.ConcurrentHashMap;
  * Adds up the traffic of this broker's replicas by topic. A replica that moves away stays in the sums, because
  * monitoring systems would take a decreasing counter for a restart, and show a spike in its rate. Thread-safe.
  */
-public final class TopicTrafficCounters {
+public final class TopicTrafficCounters implements LocalReplicaRegistry.Watcher {
     private final LocalReplicaRegistry partitions;
     private final Map<TopicId, ReplicaTrafficMeter.Flow> sums = new ConcurrentHashMap<>();
-    private long sampledMs;
 
-    public TopicTrafficCounters(LocalReplicaRegistry partitions, long nowMs) {
+    /** The meters that have asked for a sample, with their topics. Those of idle replicas do not ask. */
+    private final Map<ReplicaTrafficMeter, TopicId> due = new ConcurrentHashMap<>();
+
+    private long sampledMs;
+    private long sampledIndex = -1;
+
+    private TopicTrafficCounters(LocalReplicaRegistry partitions, long nowMs) {
         this.partitions = partitions;
         this.sampledMs = nowMs;
     }
 
-    /** Adds each replica's traffic since the last call. Call about once a second. */
+    /** Creates the counters and attaches them to the registry. Must be called before the first replica runs. */
+    public static TopicTrafficCounters attach(LocalReplicaRegistry partitions, long nowMs) {
+        TopicTrafficCounters counters = new TopicTrafficCounters(partitions, nowMs);
+        partitions.watch(counters);
+        return counters;
+    }
+
+    @Override
+    public void added(ReplicaRuntime replica) {
+        ReplicaTrafficMeter meter = replica.traffic();
+        TopicId topic = replica.id().topic();
+        meter.requestSamplesBy(() -> due.put(meter, topic));
+    }
+
+    @Override
+    public void removed(ReplicaRuntime replica) {
+        // Its last traffic is still counted, and its meter stops asking within minutes.
+    }
+
+    /** Adds the traffic since the last call. Call about once a second. */
     public synchronized void sample(ClusterImage image, long nowMs) {
-        for (ReplicaRuntime partition : partitions.all()) {
-            ReplicaTrafficMeter.Flow counted = partition.traffic().sample(nowMs - sampledMs);
-            if (!counted.equals(ReplicaTrafficMeter.Flow.NONE)) {
-                sums.merge(partition.id().topic(), counted, ReplicaTrafficMeter.Flow::plus);
+        for (ReplicaTrafficMeter meter : List.copyOf(due.keySet())) {
+            TopicId topic = due.remove(meter);
+            ReplicaTrafficMeter.Flow counted = meter.sample(nowMs - sampledMs);
+            if (!counted.equals(ReplicaTrafficMeter.Flow.NONE)
+                    && image.topic(topic).isPresent()) {
+                sums.merge(topic, counted, ReplicaTrafficMeter.Flow::plus);
             }
         }
         sampledMs = nowMs;
-        sums.keySet().removeIf(topic -> image.topic(topic).isEmpty());
+        if (image.index() != sampledIndex) {
+            sampledIndex = image.index();
+            sums.keySet().removeIf(topic -> image.topic(topic).isEmpty());
+        }
     }
 
     /** The amounts since this broker's start, by the name of each topic that had any. */
