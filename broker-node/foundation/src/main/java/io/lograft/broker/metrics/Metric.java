@@ -418,6 +418,11 @@ public enum Metric implements MetricDefinition {
             Type.COUNTER,
             "lograft_journal_declined_rounds",
             "Flushes of a partition that took an fsync of their own, because the journal had no room."),
+    WRITE_BUFFERS(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_write_buffers",
+            "Write buffers in use, in all log directories. Only a busy partition has one."),
     WRITE_BUFFER_REFUSALS(
             Section.DISKS,
             Type.COUNTER,

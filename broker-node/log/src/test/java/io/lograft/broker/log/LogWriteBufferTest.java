@@ -158,6 +158,7 @@ final class LogWriteBufferTest {
                             new TopicPartition("orders", i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
         }
         assertThat(bufferedAfterBurst(logs)).isEqualTo(logs.subList(0, 8));
+        assertThat(pool.bufferCount()).isEqualTo(8);
         assertThat(pool.refusalCount()).isEqualTo(4);
 
         for (PartitionLog log : logs) {

@@ -199,6 +199,13 @@ public final class BrokerReplicationStack {
         environment
                 .metrics()
                 .register(
+                        Metric.WRITE_BUFFERS,
+                        () -> writeBuffers.stream()
+                                .mapToLong(WriteBufferPool::bufferCount)
+                                .sum());
+        environment
+                .metrics()
+                .register(
                         Metric.WRITE_BUFFER_REFUSALS,
                         () -> writeBuffers.stream()
                                 .mapToLong(WriteBufferPool::refusalCount)

@@ -94,6 +94,11 @@ public final class WriteBufferPool {
         }
     }
 
+    /** Returns how many files have a buffer now. */
+    public synchronized int bufferCount() {
+        return bufferCount;
+    }
+
     /** Returns how often a file has asked for a buffer while all were in use. */
     public synchronized long refusalCount() {
         return refusalCount;
