@@ -327,7 +327,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
-                new SubscribePollLoop(session, start -> gateway.reader(start, client, memory)).run();
+                new SubscribePollLoop(session, start -> gateway.reader(start, client, memory), System::nanoTime).run();
             }
         };
         Runnable released = () -> {

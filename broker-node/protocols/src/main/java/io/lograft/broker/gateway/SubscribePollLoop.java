@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -38,13 +39,17 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private static final long POLL_MS = 1_000;
     /** A poll does not return when it has only passed the last offsets, so a stream that ends looks more often. */
     private static final long POLL_MS_UNTIL_END = 100;
-    /** If the client takes nothing for this long the reader is paused, and only keeps up its group membership. */
+    /**
+     * If the client takes no more records for this long the reader is paused, and only keeps up its group membership. A
+     * pause drops what the reader has prefetched, so a client whose credit is on its way must not cause one.
+     */
     private static final long STALL_MS = 200;
     /** After this long without progress a stream gives its records back if another reader needs the memory. */
-    private static final long YIELD_NS = 1_000_000_000;
+    private static final long YIELD_MS = 1_000;
 
     private final SimpleApiSubscribeSession session;
     private final Function<SubscribeRequest.Start, SubscribeStreamReader> readers;
+    private final LongSupplier clockNs;
     private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
@@ -65,12 +70,18 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
 
     private boolean isEndReported;
     private boolean isLeaving;
-    private long lastSentNs = System.nanoTime();
+    private long lastSentMs;
+    private long lastPolledMs;
 
     SubscribePollLoop(
-            SimpleApiSubscribeSession session, Function<SubscribeRequest.Start, SubscribeStreamReader> readers) {
+            SimpleApiSubscribeSession session,
+            Function<SubscribeRequest.Start, SubscribeStreamReader> readers,
+            LongSupplier clockNs) {
         this.session = session;
         this.readers = readers;
+        this.clockNs = clockNs;
+        this.lastSentMs = nowMs();
+        this.lastPolledMs = lastSentMs;
     }
 
     /** Serves the stream until it ends. */
@@ -130,8 +141,8 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         }
     }
 
-    private static long nowMs() {
-        return System.nanoTime() / 1_000_000;
+    private long nowMs() {
+        return clockNs.getAsLong() / 1_000_000;
     }
 
     private void endIfStuck() {
@@ -219,21 +230,20 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
                 read(assigned);
             }
             poll(start.getUntilEnd() && !isEndReported ? POLL_MS_UNTIL_END : POLL_MS);
-        } else if (System.nanoTime() - lastSentNs >= YIELD_NS && reader.isMemoryWanted()) {
+        } else if (nowMs() - lastSentMs >= YIELD_MS && reader.isMemoryWanted()) {
             reader.pauseAndRewind(pending);
             pending.clear();
             isPaused = true;
             poll(POLL_MS);
         } else if (isPaused) {
             poll(POLL_MS);
-        } else if (hasGroup) {
-            session.await(STALL_MS);
-            if (!mayPoll()) {
-                isPaused = true;
-                reader.pause(assigned);
-            }
-        } else {
+        } else if (!hasGroup) {
             session.await(POLL_MS);
+        } else if (nowMs() - lastPolledMs < STALL_MS) {
+            session.await(lastPolledMs + STALL_MS - nowMs());
+        } else {
+            isPaused = true;
+            reader.pause(assigned);
         }
     }
 
@@ -251,6 +261,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
                 throw e;
             }
         }
+        lastPolledMs = nowMs();
     }
 
     /** Sends as many records as the client takes, several to a message. */
@@ -268,7 +279,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
                 creditBytes -= next;
             }
             session.send(response.setCreditUsed(size).build());
-            lastSentNs = System.nanoTime();
+            lastSentMs = nowMs();
             progress.sent(size, nowMs());
         }
     }

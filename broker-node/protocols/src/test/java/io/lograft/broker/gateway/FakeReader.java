@@ -39,6 +39,7 @@ final class FakeReader implements SubscribeStreamReader {
     private AssignmentListener partitions;
     private boolean hasEnd;
     private boolean isPaused;
+    private int pauseCount;
     private boolean isWoken;
     private volatile boolean isGivingUp;
     private volatile boolean isOpen;
@@ -168,7 +169,12 @@ final class FakeReader implements SubscribeStreamReader {
     @Override
     public synchronized void pause(Collection<TopicPartition> which) {
         isPaused = true;
+        pauseCount++;
         paused.countDown();
+    }
+
+    synchronized int pauseCount() {
+        return pauseCount;
     }
 
     @Override

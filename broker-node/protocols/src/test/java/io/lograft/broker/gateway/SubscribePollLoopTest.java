@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +35,9 @@ final class SubscribePollLoopTest {
     private final SimpleApiSubscribeSession session = new SimpleApiSubscribeSession(
             call, new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
     private final FakeReader reader = new FakeReader();
-    private final Thread thread =
-            Thread.ofVirtual().start(() -> new SubscribePollLoop(session, start -> reader.madeFor(start)).run());
+    private volatile LongSupplier clockNs = System::nanoTime;
+    private final Thread thread = Thread.ofVirtual()
+            .start(new SubscribePollLoop(session, start -> reader.madeFor(start), () -> clockNs.getAsLong())::run);
 
     @AfterEach
     void theThreadEnds() throws InterruptedException {
@@ -78,6 +80,20 @@ final class SubscribePollLoopTest {
         assertThat(call.sent).isEmpty();
         session.onNext(credit(size));
         assertThat(next().getRecords(0).getOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aMemberThatGivesItsCreditBackInTimeKeepsWhatWasPrefetched() throws InterruptedException {
+        long nowNs = System.nanoTime();
+        clockNs = () -> nowNs;
+        start(1, "g");
+
+        for (int offset = 0; offset < 20; offset++) {
+            reader.give(record(offset, 10));
+            session.onNext(credit(next().getCreditUsed()));
+        }
+
+        assertThat(reader.pauseCount()).isZero();
     }
 
     @Test
