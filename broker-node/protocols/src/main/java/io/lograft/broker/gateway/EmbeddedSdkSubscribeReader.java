@@ -15,13 +15,11 @@ import io.lograft.model.FutureErrors;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
-import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -219,11 +217,10 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public List<LogRecord> poll(long waitMs) {
-        List<LogRecord> records = new ArrayList<>();
+    public List<ConsumerRecord> poll(long waitMs) {
         List<ConsumerRecord> polled = consumer.poll(Duration.ofMillis(waitMs));
-        for (ConsumerRecord record : end == null ? polled : end.limit(polled)) {
-            records.add(SimpleApiRecordConverter.fromSdk(record));
+        List<ConsumerRecord> records = end == null ? polled : end.limit(polled);
+        for (ConsumerRecord record : records) {
             gaps.read(record.topicPartition(), record.offset());
         }
         if (start.getGroup().isEmpty()) {
@@ -247,7 +244,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
      * Updates the membership. Returns false if the member has left its group or cannot commit yet. The records are then
      * polled again, or go to another member.
      */
-    private boolean learnMembership(List<LogRecord> records) {
+    private boolean learnMembership(List<ConsumerRecord> records) {
         Map<TopicPartition, Long> firsts = firstOffsets(records);
         try {
             membership = TransactRequestValidator.membership(consumer.groupGeneration(firsts.keySet()));
@@ -264,10 +261,9 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
         return membership;
     }
 
-    private static Map<TopicPartition, Long> firstOffsets(Collection<LogRecord> records) {
+    private static Map<TopicPartition, Long> firstOffsets(Collection<ConsumerRecord> records) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        records.forEach(record ->
-                offsets.putIfAbsent(new TopicPartition(record.getTopic(), record.getPartition()), record.getOffset()));
+        records.forEach(record -> offsets.putIfAbsent(record.topicPartition(), record.offset()));
         return offsets;
     }
 
@@ -296,7 +292,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped) {
+    public void hold(Collection<TopicPartition> partitions, Collection<ConsumerRecord> dropped) {
         consumer.pause(partitions);
         firstOffsets(dropped).forEach(consumer::seek);
     }
@@ -344,7 +340,7 @@ final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public void pauseAndRewind(Collection<LogRecord> dropped) {
+    public void pauseAndRewind(Collection<ConsumerRecord> dropped) {
         hold(consumer.assignment(), dropped);
         memory.releaseRetained();
     }

@@ -93,11 +93,15 @@ public final class SimpleApiRecordConverter {
 
     private static LogRecord withHeaders(LogRecord.Builder plain, List<RecordHeader> headers) {
         for (RecordHeader header : headers) {
-            Header.Builder one = Header.newBuilder().setKey(header.key());
-            if (header.value() != null) {
-                one.setValue(ByteString.copyFrom(header.value()));
-            }
-            plain.addHeaders(one);
+            plain.addHeaders(header(header));
+        }
+        return plain.build();
+    }
+
+    static Header header(RecordHeader header) {
+        Header.Builder plain = Header.newBuilder().setKey(header.key());
+        if (header.value() != null) {
+            plain.setValue(ByteString.copyFrom(header.value()));
         }
         return plain.build();
     }

@@ -1,6 +1,7 @@
 package io.lograft.broker.gateway;
 
 import com.google.protobuf.ByteString;
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -11,6 +12,7 @@ import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,9 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private static final Logger LOG = LoggerFactory.getLogger(SubscribePollLoop.class);
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int MESSAGE_BYTES_MAX = 3 << 20;
+    /** Packing copies the records, so it takes fewer at a time. */
+    private static final int PACKED_BYTES_MAX = 1 << 20;
+
     private static final long POLL_MS = 1_000;
     /** A poll does not return when it has only passed the last offsets, so a stream that ends looks more often. */
     private static final long POLL_MS_UNTIL_END = 100;
@@ -50,7 +56,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private final SimpleApiSubscribeSession session;
     private final Function<SubscribeRequest.Start, SubscribeStreamReader> readers;
     private final LongSupplier clockNs;
-    private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
+    private final ArrayDeque<ConsumerRecord> pending = new ArrayDeque<>();
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
     /** The assigned partitions that the client has paused. */
@@ -267,21 +273,39 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     /** Sends as many records as the client takes, several to a message. */
     private void sendRecords() {
         while (!pending.isEmpty() && creditBytes > 0 && session.isReady()) {
+            long creditBefore = creditBytes;
             SubscribeResponse.Builder response = SubscribeResponse.newBuilder().setMembership(reader.membership());
-            long size = 0;
-            while (!pending.isEmpty() && creditBytes > 0) {
-                int next = pending.peek().getSerializedSize();
-                if (size > 0 && size + next > MESSAGE_BYTES_MAX) {
-                    break;
-                }
-                response.addRecords(pending.poll());
-                size += next;
-                creditBytes -= next;
+            if (start.getAcceptsPackedRecords()) {
+                SubscribeRecordPacker.addTo(
+                        response,
+                        takeForMessage(Function.identity(), SubscribeRecordPacker::sizeBytes, PACKED_BYTES_MAX));
+            } else {
+                response.addAllRecords(takeForMessage(
+                        SimpleApiRecordConverter::fromSdk, LogRecord::getSerializedSize, MESSAGE_BYTES_MAX));
             }
-            session.send(response.setCreditUsed(size).build());
+            long used = creditBefore - creditBytes;
+            session.send(response.setCreditUsed(used).build());
             lastSentMs = nowMs();
-            progress.sent(size, nowMs());
+            progress.sent(used, lastSentMs);
         }
+    }
+
+    /** Takes and converts the records of one message, at least one, and subtracts their sizes from the credit. */
+    private <T> List<T> takeForMessage(Function<ConsumerRecord, T> convert, ToIntFunction<T> sizeBytes, int bytesMax) {
+        List<T> records = new ArrayList<>(pending.size());
+        long size = 0;
+        while (!pending.isEmpty() && creditBytes > 0) {
+            T record = convert.apply(pending.peek());
+            int next = sizeBytes.applyAsInt(record);
+            if (size > 0 && size + next > bytesMax) {
+                break;
+            }
+            pending.remove();
+            records.add(record);
+            size += next;
+            creditBytes -= next;
+        }
+        return records;
     }
 
     @Override
@@ -391,10 +415,9 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     }
 
     /** Removes and returns the unsent records of these partitions. */
-    private List<LogRecord> takePending(Set<TopicPartition> partitions) {
-        Predicate<LogRecord> isTaken =
-                record -> partitions.contains(new TopicPartition(record.getTopic(), record.getPartition()));
-        List<LogRecord> taken = pending.stream().filter(isTaken).toList();
+    private List<ConsumerRecord> takePending(Set<TopicPartition> partitions) {
+        Predicate<ConsumerRecord> isTaken = record -> partitions.contains(record.topicPartition());
+        List<ConsumerRecord> taken = pending.stream().filter(isTaken).toList();
         pending.removeIf(isTaken);
         return taken;
     }

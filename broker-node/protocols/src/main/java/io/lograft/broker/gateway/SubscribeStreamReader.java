@@ -1,10 +1,10 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
-import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import java.util.Collection;
 import java.util.List;
@@ -43,7 +43,7 @@ interface SubscribeStreamReader extends AutoCloseable {
     void begin(AssignmentListener partitions);
 
     /** The next records; waits for the first one, unless it is woken. */
-    List<LogRecord> poll(long waitMs);
+    List<ConsumerRecord> poll(long waitMs);
 
     /**
      * Returns the group membership with which the last poll's records may be committed. Empty unless the stream is
@@ -60,7 +60,7 @@ interface SubscribeStreamReader extends AutoCloseable {
     void pause(Collection<TopicPartition> partitions);
 
     /** Pauses these partitions for the client's sake. The dropped records will be polled again. */
-    void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped);
+    void hold(Collection<TopicPartition> partitions, Collection<ConsumerRecord> dropped);
 
     /** Seeks in assigned partitions, and returns their new offsets. Waits for the leaders if it has to ask them. */
     Map<TopicPartition, Long> seek(Map<TopicPartition, SubscribeRequest.SeekTarget> targets);
@@ -78,7 +78,7 @@ interface SubscribeStreamReader extends AutoCloseable {
     boolean isMemoryWanted();
 
     /** Pauses all partitions and frees their memory. The dropped records will be polled again. */
-    void pauseAndRewind(Collection<LogRecord> dropped);
+    void pauseAndRewind(Collection<ConsumerRecord> dropped);
 
     /** Commits for the group; completes with null, or with why nothing was committed. */
     CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets);

@@ -2,12 +2,12 @@ package io.lograft.broker.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.Failure;
-import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.SubscribeRequest;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -25,16 +25,16 @@ import java.util.function.Supplier;
 
 /** A reader that does in each poll what the test wants next, in order; records wait while it is paused. */
 final class FakeReader implements SubscribeStreamReader {
-    private static final List<LogRecord> NOTHING = List.of();
+    private static final List<ConsumerRecord> NOTHING = List.of();
 
     private final LinkedBlockingQueue<Commit> commits = new LinkedBlockingQueue<>();
-    private final ArrayDeque<Supplier<List<LogRecord>>> steps = new ArrayDeque<>();
-    private final ArrayDeque<List<LogRecord>> records = new ArrayDeque<>();
+    private final ArrayDeque<Supplier<List<ConsumerRecord>>> steps = new ArrayDeque<>();
+    private final ArrayDeque<List<ConsumerRecord>> records = new ArrayDeque<>();
     private final CountDownLatch paused = new CountDownLatch(1);
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final CountDownLatch givenUp = new CountDownLatch(1);
     private final AtomicBoolean isMemoryWanted = new AtomicBoolean();
-    private final LinkedBlockingQueue<List<LogRecord>> holds = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<List<ConsumerRecord>> holds = new LinkedBlockingQueue<>();
     private final LinkedBlockingQueue<Collection<TopicPartition>> resumptions = new LinkedBlockingQueue<>();
     private AssignmentListener partitions;
     private boolean hasEnd;
@@ -54,7 +54,7 @@ final class FakeReader implements SubscribeStreamReader {
         return this;
     }
 
-    synchronized void give(LogRecord... next) {
+    synchronized void give(ConsumerRecord... next) {
         records.add(List.of(next));
         notifyAll();
     }
@@ -94,7 +94,7 @@ final class FakeReader implements SubscribeStreamReader {
         });
     }
 
-    private synchronized void inPoll(Supplier<List<LogRecord>> step) {
+    private synchronized void inPoll(Supplier<List<ConsumerRecord>> step) {
         steps.add(step);
         notifyAll();
     }
@@ -131,12 +131,12 @@ final class FakeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public List<LogRecord> poll(long waitMs) {
-        Supplier<List<LogRecord>> step = next(waitMs);
+    public List<ConsumerRecord> poll(long waitMs) {
+        Supplier<List<ConsumerRecord>> step = next(waitMs);
         return step.get();
     }
 
-    private synchronized Supplier<List<LogRecord>> next(long waitMs) {
+    private synchronized Supplier<List<ConsumerRecord>> next(long waitMs) {
         long deadlineNs = System.nanoTime() + waitMs * 1_000_000;
         try {
             for (long leftMs = waitMs; leftMs > 0 && !isWoken; leftMs = (deadlineNs - System.nanoTime()) / 1_000_000) {
@@ -144,7 +144,7 @@ final class FakeReader implements SubscribeStreamReader {
                     return steps.poll();
                 }
                 if (!records.isEmpty() && !isPaused) {
-                    List<LogRecord> polled = records.poll();
+                    List<ConsumerRecord> polled = records.poll();
                     return () -> polled;
                 }
                 wait(leftMs);
@@ -187,12 +187,12 @@ final class FakeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public void hold(Collection<TopicPartition> which, Collection<LogRecord> dropped) {
+    public void hold(Collection<TopicPartition> which, Collection<ConsumerRecord> dropped) {
         holds.add(List.copyOf(dropped));
     }
 
     /** Returns the records that the next pause of the client has given back. */
-    List<LogRecord> nextHold() throws InterruptedException {
+    List<ConsumerRecord> nextHold() throws InterruptedException {
         return holds.poll(10, TimeUnit.SECONDS);
     }
 
@@ -232,7 +232,7 @@ final class FakeReader implements SubscribeStreamReader {
     }
 
     @Override
-    public synchronized void pauseAndRewind(Collection<LogRecord> dropped) {
+    public synchronized void pauseAndRewind(Collection<ConsumerRecord> dropped) {
         records.addFirst(List.copyOf(dropped));
         pause(List.of());
     }

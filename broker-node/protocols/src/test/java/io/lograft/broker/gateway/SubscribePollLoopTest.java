@@ -3,10 +3,11 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.client.ConsumedRecords;
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -71,7 +72,7 @@ final class SubscribePollLoopTest {
 
     @Test
     void nothingIsSentWithoutCredit() throws InterruptedException {
-        int size = record(1, 100).getSerializedSize();
+        int size = plainSize(record(1, 100));
         start(size + 1, "");
         reader.give(record(1, 100), record(2, 100), record(3, 100));
 
@@ -101,9 +102,27 @@ final class SubscribePollLoopTest {
         start(1, "");
         reader.give(record(1, 100), record(2, 300));
 
-        assertThat(next().getCreditUsed()).isEqualTo(record(1, 100).getSerializedSize());
-        session.onNext(credit(record(1, 100).getSerializedSize()));
-        assertThat(next().getCreditUsed()).isEqualTo(record(2, 300).getSerializedSize());
+        assertThat(next().getCreditUsed()).isEqualTo(plainSize(record(1, 100)));
+        session.onNext(credit(plainSize(record(1, 100))));
+        assertThat(next().getCreditUsed()).isEqualTo(plainSize(record(2, 300)));
+    }
+
+    @Test
+    void aClientThatAcceptsPackedRecordsGetsThemButALargeRecordIsNotCopied() throws InterruptedException {
+        session.onNext(SubscribeRequest.newBuilder()
+                .setStart(SubscribeRequest.Start.newBuilder()
+                        .addTopics("t")
+                        .setCreditBytes(Long.MAX_VALUE)
+                        .setAcceptsPackedRecords(true))
+                .build());
+        reader.give(record(1, 10), record(2, 10), record(3, 1 << 20));
+
+        SubscribeResponse small = next();
+        assertThat(small.getRecordsList()).isEmpty();
+        assertThat(small.getPackedRecords())
+                .isEqualTo(SubscribeRecordPacker.pack(List.of(record(1, 10), record(2, 10))));
+        assertThat(small.getCreditUsed()).isEqualTo(2 * (28 + 10));
+        assertThat(next().getRecordsList()).extracting(LogRecord::getOffset).containsExactly(3L);
     }
 
     @Test
@@ -257,10 +276,7 @@ final class SubscribePollLoopTest {
         start(1, "g");
         reader.come(Map.of(FIRST, 0L, SECOND, 0L));
         next();
-        reader.give(
-                record(0, 10),
-                record(1, 10),
-                record(1, 10).toBuilder().setPartition(1).build());
+        reader.give(record(0, 10), record(1, 10), ConsumedRecords.of(SECOND, 1, 0, null, new byte[10]));
         assertThat(next().getRecordsCount()).isEqualTo(1);
         reader.lose(Set.of(FIRST));
         assertThat(next().getLost(0).getPartition()).isZero();
@@ -366,7 +382,7 @@ final class SubscribePollLoopTest {
                 .build();
 
         session.onNext(SubscribeRequest.newBuilder().setPause(first).build());
-        assertThat(reader.nextHold()).extracting(LogRecord::getOffset).containsExactly(1L);
+        assertThat(reader.nextHold()).extracting(ConsumerRecord::offset).containsExactly(1L);
         session.onNext(credit(1_000));
         assertThat(reader.nextResumed()).containsExactly(SECOND);
 
@@ -564,12 +580,12 @@ final class SubscribePollLoopTest {
                 .build();
     }
 
-    private static LogRecord record(long offset, int sizeBytes) {
-        return LogRecord.newBuilder()
-                .setTopic("t")
-                .setOffset(offset)
-                .setValue(ByteString.copyFrom(new byte[sizeBytes]))
-                .build();
+    private static ConsumerRecord record(long offset, int sizeBytes) {
+        return ConsumedRecords.of(FIRST, offset, 0, null, new byte[sizeBytes]);
+    }
+
+    private static int plainSize(ConsumerRecord record) {
+        return SimpleApiRecordConverter.fromSdk(record).getSerializedSize();
     }
 
     private static Failure failure(ErrorCode code) {

@@ -9,6 +9,8 @@ import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.gateway.queue.SimpleApiQueueClient;
 import io.lograft.broker.usage.UnservedRequestTracker;
+import io.lograft.client.ConsumedRecords;
+import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Credentials;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.TopicId;
@@ -155,12 +157,12 @@ public final class LogServiceFuzz {
         public void begin(AssignmentListener partitions) {
             fake.begin(partitions);
             fake.come(Map.of(ORDERS, 3L));
-            fake.give(record(ORDERS.topic(), ORDERS.partition(), 3));
+            fake.give(ConsumedRecords.of(ORDERS, 3, 0, null, null), ConsumedRecords.of(ORDERS, 4, 0, null, null));
             fake.revoke(Set.of(ORDERS));
         }
 
         @Override
-        public List<LogRecord> poll(long waitMs) {
+        public List<ConsumerRecord> poll(long waitMs) {
             return fake.poll(waitMs);
         }
 
@@ -175,7 +177,7 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public void hold(Collection<TopicPartition> partitions, Collection<LogRecord> dropped) {
+        public void hold(Collection<TopicPartition> partitions, Collection<ConsumerRecord> dropped) {
             fake.hold(partitions, dropped);
         }
 
@@ -207,7 +209,7 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public void pauseAndRewind(Collection<LogRecord> dropped) {
+        public void pauseAndRewind(Collection<ConsumerRecord> dropped) {
             throw new AssertionError("no memory was wanted");
         }
 
