@@ -1,9 +1,10 @@
 import { Assignment, type Seek } from "./assignment";
 import type { GrowingCredit } from "./credit";
+import { Delivery } from "./delivery";
 import { type LograftError, ofFailure } from "./errors";
 import type { SubscribeRequest } from "./generated/lograft/v1/SubscribeRequest";
 import type { SubscribeResponse__Output as Response } from "./generated/lograft/v1/SubscribeResponse";
-import { fromWire, type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
+import { type LogRecord, nameOf, type Position, type TopicPartition } from "./records";
 
 /** Another member has the partition now, and gets its uncommitted records again. */
 export const FENCED = ["ILLEGAL_GENERATION", "UNKNOWN_MEMBER"];
@@ -12,6 +13,8 @@ export const MISSING = ["UNKNOWN_TOPIC", "UNKNOWN_PARTITION"];
 const TAKEN_AWAY = [...FENCED, ...MISSING];
 // A batch may become a transaction, whose size is limited.
 const JOINED_BYTES_MAX = 1 << 20;
+// Each commit is a replicated write, and a fast reader handles hundreds of responses in a second.
+const COMMIT_PAUSE_MS = 100;
 
 /** The last of the positions for each partition. */
 export function lastOfEach(positions: Iterable<Position>): Position[] {
@@ -33,13 +36,14 @@ export class Reading {
   commitFailure?: LograftError;
   /** That of the records that were taken last. */
   membership = "";
-  readonly #deliveries: Array<Pick<Response, "records" | "membership"> & { credit: number }> = [];
+  readonly #deliveries: Delivery[] = [];
   readonly #uncommitted = new Map<string, Position>();
   /** The number of unanswered seeks of each partition. Its records are out of date until the last answer. */
   readonly #seeking = new Map<string, number>();
   /** Until the stream has partitions, seeks and pauses are only noted in the assignment. */
   #hasPartitions = false;
   #isEndReported = false;
+  #commitDue = -Infinity;
 
   constructor(
     private readonly send: (request: SubscribeRequest) => void,
@@ -55,22 +59,12 @@ export class Reading {
   }
 
   /** Returns the partitions that are new to the application. The caller passes on revoked and lost ones after its callbacks. */
-  onResponse({
-    records,
-    creditUsed,
-    membership,
-    assigned,
-    revoked,
-    lost,
-    committed,
-    warning,
-    sought,
-    atEnd,
-  }: Response): TopicPartition[] {
-    if (records.length > 0) {
-      const current =
-        this.#seeking.size === 0 ? records : records.filter((record) => !this.#seeking.has(nameOf(record)));
-      this.#deliveries.push({ records: current, membership, credit: creditUsed });
+  onResponse(response: Response): TopicPartition[] {
+    const { records, packedRecords, assigned, revoked, lost, committed, warning, sought, atEnd } = response;
+    if (records.length > 0 || packedRecords) {
+      const delivery = new Delivery(response);
+      if (this.#seeking.size > 0) delivery.drop((record) => this.#seeking.has(nameOf(record)));
+      this.#deliveries.push(delivery);
       this.#rewindPaused();
     }
     const added = assigned.length > 0 ? this.#onAssigned(assigned) : [];
@@ -148,7 +142,9 @@ export class Reading {
   #rewindPaused(): void {
     const { paused } = this.assignment;
     if (paused.size === 0) return;
-    const buffered = this.#deliveries.flatMap(({ records }) => records.filter((record) => paused.has(nameOf(record))));
+    const buffered = this.#deliveries.flatMap((each) =>
+      each.remaining().filter((record) => paused.has(nameOf(record))),
+    );
     this.seek(lastOfEach(buffered.reverse()).map(({ topic, partition, offset }) => ({ topic, partition, offset })));
   }
 
@@ -178,8 +174,11 @@ export class Reading {
    * Small responses are joined. Otherwise a reader that pays for each batch would never catch up with a steady writer.
    */
   take(count: number, now: number): LogRecord[] {
-    while (this.#deliveries[0]?.records.length === 0) {
-      this.commit();
+    while (this.#deliveries[0]?.isEmpty) {
+      if (now >= this.#commitDue) {
+        this.#commitDue = now + COMMIT_PAUSE_MS;
+        this.commit();
+      }
       const [{ credit: used }] = this.#deliveries.splice(0, 1);
       this.send({ creditBytes: this.credit?.refill(used, now, this.#deliveries.length === 0) ?? used });
     }
@@ -187,11 +186,12 @@ export class Reading {
     this.membership = this.#deliveries[0].membership;
     const taken: LogRecord[] = [];
     let size = 0;
-    for (const { records, credit, membership } of this.#deliveries) {
+    for (const delivery of this.#deliveries) {
+      const { credit, membership } = delivery;
       size += credit;
       if (taken.length > 0 && (taken.length >= count || size > JOINED_BYTES_MAX || membership !== this.membership))
         break;
-      for (const record of records.splice(0, count - taken.length)) taken.push(fromWire(record));
+      delivery.takeInto(taken, count);
     }
     return taken;
   }
@@ -230,8 +230,6 @@ export class Reading {
 
   #dropRecords(partitions: TopicPartition[]): void {
     const names = new Set(partitions.map(nameOf));
-    for (const delivery of this.#deliveries) {
-      delivery.records = delivery.records.filter((record) => !names.has(nameOf(record)));
-    }
+    for (const delivery of this.#deliveries) delivery.drop((record) => names.has(nameOf(record)));
   }
 }

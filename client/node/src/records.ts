@@ -1,12 +1,15 @@
 // What applications write and read.
 
 import { LograftError } from "./errors";
-import type { Header } from "./generated/lograft/v1/Header";
+import type { Header, Header__Output } from "./generated/lograft/v1/Header";
 import type { LogRecord__Output } from "./generated/lograft/v1/LogRecord";
+import type { PackedRecords__Output } from "./generated/lograft/v1/PackedRecords";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 
 // For the tags and lengths of a field, and for the numbers of a record.
 const FIELD_BYTES = 16;
+// Of each record in PackedRecords.entries.
+const ENTRY_BYTES = 28;
 
 /** About what the objects of a queued record take. */
 export const RECORD_OVERHEAD_BYTES = 500;
@@ -57,9 +60,13 @@ export interface LogRecord extends Position {
   timestampMs: number;
 }
 
-/** Such as "orders-0". */
+let lastNamed = { topic: "", partition: 0, name: "-0" };
+
+/** Such as "orders-0". Records come in runs of one partition, and a map finds a string faster if it has seen it before. */
 export function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
+  if (topic !== lastNamed.topic || partition !== lastNamed.partition)
+    lastNamed = { topic, partition, name: `${topic}-${partition}` };
+  return lastNamed.name;
 }
 
 /** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
@@ -129,9 +136,39 @@ export function fromWire({ topic, partition, offset, key, value, headers, timest
     offset,
     key: key ?? null,
     value: value ?? null,
-    headers: headers.map((header) => [header.key, header.value ?? null]),
+    headers: headers.map(pairOf),
     timestampMs,
   };
+}
+
+/** The keys and values share the memory of the response. */
+export function unpack({ runs, entries, contents, headers }: PackedRecords__Output): LogRecord[] {
+  const view = new DataView(entries.buffer, entries.byteOffset, entries.length);
+  const long = (at: number) => view.getUint32(at, true) + view.getInt32(at + 4, true) * 2 ** 32;
+  let [position, headerIndex] = [0, 0];
+  const nextBytes = (size: number) => (size < 0 ? null : contents.subarray(position, (position += size)));
+  const nextHeaders = (count: number) =>
+    count > 0 ? headers.slice(headerIndex, (headerIndex += count)).map(pairOf) : [];
+  const records: LogRecord[] = [];
+  for (const { topic, partition, count } of runs) {
+    for (let left = count; left > 0; left--) {
+      const at = records.length * ENTRY_BYTES;
+      records.push({
+        topic,
+        partition,
+        offset: long(at),
+        key: nextBytes(view.getInt32(at + 16, true)),
+        value: nextBytes(view.getInt32(at + 20, true)),
+        headers: nextHeaders(view.getInt32(at + 24, true)),
+        timestampMs: long(at + 8),
+      });
+    }
+  }
+  return records;
+}
+
+function pairOf({ key, value }: Header__Output): [string, Buffer | null] {
+  return [key, value ?? null];
 }
 
 function bytes(data: Data | undefined): Buffer | undefined {

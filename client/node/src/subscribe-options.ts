@@ -83,5 +83,6 @@ export function startOf(options: SubscribeOptions): Start {
     releaseTimeoutMs: group ? (releaseTimeoutMs ?? 0) : 0,
     warnings: true,
     reportStart: true,
+    acceptsPackedRecords: true,
   };
 }

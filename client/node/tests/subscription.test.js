@@ -1,6 +1,7 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
 const { nextBatchSize } = require("../dist/batch-sizes");
+const { logService } = require("../dist/connection");
 const { GrowingCredit } = require("../dist/credit");
 const { LograftError } = require("../dist/errors");
 const { Reading } = require("../dist/reading");
@@ -38,6 +39,56 @@ test("credit goes back once all records of a response are handled", () => {
 
   assert.deepEqual(reading.take(1), []);
   assert.deepEqual(sent, [{ creditBytes: 77 }]);
+});
+
+// SubscribeRecordPackerTest has the same bytes.
+test("packed records are those that the broker has packed", () => {
+  const { reading } = inGroup();
+  const entries = `
+    0500000000000000 0300000000010000 01000000 03000000 01000000
+    0000008001000000 ffffffffffffffff 00000000 ffffffff 00000000
+    0000000000000000 0300000000010000 ffffffff 00000000 02000000
+    0900000000000000 0300000000010000 ffffffff 03000000 00000000`;
+  const [trace, timeMs] = [{ key: "trace", value: Buffer.from("7") }, 2 ** 40 + 3];
+  const packedRecords = {
+    runs: [
+      { ...PARTITION, count: 2 },
+      { topic: "orders", partition: 1, count: 1 },
+      { topic: "returns", partition: 1, count: 1 },
+    ],
+    entries: Buffer.from(entries.replaceAll(/\s/g, ""), "hex"),
+    contents: Buffer.from("konetwo"),
+    headers: [trace, { key: "flag" }, trace],
+  };
+  const { responseSerialize, responseDeserialize } = logService.Subscribe;
+  reading.onResponse(responseDeserialize(responseSerialize({ packedRecords })));
+
+  const text = (bytes) => bytes && bytes.toString();
+  const rows = reading.take(9).map(({ topic, partition, offset, key, value, headers, timestampMs }) => {
+    const pairs = headers.map(([name, data]) => `${name}=${text(data)}`);
+    return [topic, partition, offset, text(key), text(value), pairs, timestampMs];
+  });
+
+  assert.deepEqual(rows, [
+    ["orders", 0, 5, "k", "one", ["trace=7"], timeMs],
+    ["orders", 0, 2 ** 32 + 2 ** 31, "", null, [], -1],
+    ["orders", 1, 0, null, "", ["flag=null", "trace=7"], timeMs],
+    ["returns", 1, 9, null, "two", [], timeMs],
+  ]);
+});
+
+test("a fast reader commits ten times a second, and not after each response", () => {
+  const { sent, reading } = inGroup();
+  for (let offset = 0; offset < 40; offset++) {
+    reading.onResponse(records([offset]));
+    reading.take(1, 10 * offset);
+    reading.advance(at(offset + 1));
+  }
+
+  assert.deepEqual(
+    sent.filter((request) => request.commit),
+    [1, 11, 21, 31].map(commit),
+  );
 });
 
 test("a batch joins the small responses that wait", () => {

@@ -8,7 +8,7 @@ import queue
 import time
 import weakref
 from collections import deque
-from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Iterable
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Future
 from typing import Any, Concatenate, ParamSpec, TypeVar, overload
 
@@ -192,6 +192,7 @@ class Subscription:
             blocking, turn_ends = self._blocking, 0.0
             batches = blocking._iterate(state, max_records, list)
             none: list[Record] = []
+            following: Iterator[Record] = iter(none)
             try:
                 while True:
                     if may_tasks_wait():  # As let_tasks_begin, without a coroutine for each record.
@@ -200,13 +201,13 @@ class Subscription:
                         break
                     self._task = asyncio.current_task()
                     # A change of threads costs ten times as much as the rest of reading a record.
-                    if max_records == 1 and time.monotonic() < turn_ends and not self._open_calls and blocking._next_buffered():
+                    if max_records == 1 and time.monotonic() < turn_ends and not self._open_calls and next(following, None):
                         yield present(blocking._current)
                         continue
                     blocking._sends.join()
                     if not (records := await self._call(lambda: next(batches, none))):
                         break
-                    turn_ends = time.monotonic() + _TURN_SECONDS
+                    turn_ends, following = time.monotonic() + _TURN_SECONDS, blocking._following()
                     yield present(records)
             finally:
                 await self.close()

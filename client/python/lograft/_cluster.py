@@ -199,6 +199,7 @@ class Cluster:
                 start_time_ms=epoch_ms(start) if isinstance(start, datetime) else None,
                 until_end=until_end,
                 report_start=True,
+                accepts_packed_records=True,
                 warnings=True,
                 resolve_positions=start == "latest",
                 positions=to_positions(dict(positions or {})),

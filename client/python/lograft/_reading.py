@@ -5,13 +5,12 @@ import time
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from ._connection import LOG
 from ._credit import GrowingCredit
 from ._errors import LograftError, of_failure
 from ._handled_offsets import HandledOffsets
-from ._records import Partition, Record, from_wire
+from ._records import Partition, Record, from_wire, unpack
 from ._shield import is_aborted
 from .v1 import log_service_pb2 as log
 
@@ -22,6 +21,8 @@ MISSING = ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION")
 _TAKEN_AWAY = (*FENCED, *MISSING)
 # A batch may become a transaction, whose size is limited.
 _JOINED_BYTES_MAX = 1 << 20
+# Each commit is a replicated write, and a fast reader handles hundreds of responses in a second.
+_COMMIT_PAUSE = 0.1
 TICK = 0.1
 
 Callback = Callable[[list[Partition]], object]
@@ -43,11 +44,24 @@ class Callbacks:
 NO_CALLBACKS = Callbacks()
 
 
-@dataclass
 class _Delivery:
-    records: deque[log.LogRecord]
-    credit: int
-    membership: str
+    """The records of one response. They are unpacked when they are needed, because their objects take far more memory."""
+
+    def __init__(self, response: log.SubscribeResponse) -> None:
+        self.credit = response.credit_used
+        self.membership = response.membership
+        self._records: deque[Record] = deque()
+        self._response: log.SubscribeResponse | None = response
+
+    def records(self) -> deque[Record]:
+        """Those that are not taken yet. The caller may change them."""
+        if (response := self._response) is not None:
+            self._records = deque(map(from_wire, response.records) if response.records else unpack(response.packed_records))
+            self._response = None
+        return self._records
+
+    def drop(self, partitions: Collection[Partition]) -> None:
+        self._records = deque(each for each in self.records() if (each.topic, each.partition) not in partitions)
 
 
 class Reading:
@@ -75,6 +89,7 @@ class Reading:
         self._seeks: dict[Partition, list[log.SubscribeRequest.SeekTarget]] = {}
         """The unanswered seeks, oldest first. The records of their partitions are out of date."""
         self._is_end_reported = False
+        self._commit_due = -math.inf
         self.assigned: set[Partition] = set()
         self.positions: dict[Partition, int] = {}
         """The offset after the last handled record, for each assigned partition where it is known."""
@@ -105,8 +120,8 @@ class Reading:
 
     def on_response(self, response: log.SubscribeResponse) -> None:
         """Must not be called while the application handles a record, because it may release that partition."""
-        if response.records:
-            self._deliveries.append(_Delivery(deque(response.records), response.credit_used, response.membership))
+        if response.records or response.HasField("packed_records"):
+            self._deliveries.append(_Delivery(response))
             self._drop_records(self._seeks)
             self._rewind_paused()
         if response.revoked or response.lost:
@@ -142,8 +157,10 @@ class Reading:
 
         Small responses are joined. Otherwise a reader that pays for each batch would never catch up with a steady writer.
         """
-        while self._deliveries and not self._deliveries[0].records:
-            self.commit()
+        while self._deliveries and not self._deliveries[0].records():
+            if now >= self._commit_due:
+                self._commit_due = now + _COMMIT_PAUSE
+                self.commit()
             used = self._deliveries.popleft().credit
             credit = self._credit.refill(used, now, is_dry=not self._deliveries) if self._credit else used
             self._send(log.SubscribeRequest(credit_bytes=credit))
@@ -156,22 +173,18 @@ class Reading:
             size += delivery.credit
             if taken and (len(taken) == count or size > _JOINED_BYTES_MAX or delivery.membership != self.membership):
                 break
-            taken += [from_wire(delivery.records.popleft()) for _ in range(min(count - len(taken), len(delivery.records)))]
+            records = delivery.records()
+            taken += [records.popleft() for _ in range(min(count - len(taken), len(records)))]
         return taken
 
-    def take_next(self) -> Record | None:
-        """The next record of the current response, for which nothing has to be sent."""
-        if self._deliveries and (delivery := self._deliveries[0]).records:
-            self.membership = delivery.membership
-            return from_wire(delivery.records.popleft())
-        return None
+    def rest_of_response(self) -> deque[Record]:
+        """After :meth:`take` has returned a record. The caller may take from these, until its next call of this class."""
+        return self._deliveries[0].records()
 
     def put_back(self, records: list[Record]) -> None:
         """Undoes the last :meth:`take`."""
-        for record in reversed(records):
-            headers = [log.Header(key=name, value=value) for name, value in record.headers]
-            fields: dict[str, Any] = vars(record) | {"headers": headers}
-            self._deliveries[0].records.appendleft(log.LogRecord(**fields))
+        if records:
+            self._deliveries[0].records().extendleft(reversed(records))
 
     def advance(self, partition: Partition, offset: int) -> None:
         """Notes that the records below the offset are handled."""
@@ -220,7 +233,7 @@ class Reading:
         """Has the broker send the buffered records of paused partitions again. Here they would hold the others' credit."""
         firsts: dict[Partition, log.SubscribeRequest.SeekTarget] = {}
         for delivery in self._deliveries if self._paused else ():
-            for record in delivery.records:
+            for record in delivery.records():
                 if (partition := (record.topic, record.partition)) in self._paused and partition not in firsts:
                     firsts[partition] = log.SubscribeRequest.SeekTarget(offset=record.offset)
         self.seek(firsts)
@@ -287,7 +300,7 @@ class Reading:
     def _drop_records(self, partitions: Collection[Partition]) -> None:
         """Their credit goes back with that of the handled records."""
         for delivery in self._deliveries if partitions else ():
-            delivery.records = deque(each for each in delivery.records if (each.topic, each.partition) not in partitions)
+            delivery.drop(partitions)
 
 
 def _partitions(partitions: Iterable[log.TopicPartition]) -> list[Partition]:

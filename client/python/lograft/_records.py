@@ -1,10 +1,14 @@
 """What applications write and read."""
 
 import functools
+import io
+import itertools
 import math
-from collections.abc import Mapping, Sequence
+import struct
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
 from .v1 import log_service_pb2 as log
 
@@ -13,6 +17,7 @@ Partition = tuple[str, int]
 Headers = Mapping[str, Data] | Sequence[tuple[str, Data]]
 
 _YEAR_1973_MS = 94_694_400_000
+_ENTRY = struct.Struct("<qqiii")
 
 
 @dataclass(frozen=True)
@@ -124,21 +129,47 @@ def _head(field_number: int, size: int) -> bytes:
     return bytes([*head, size])
 
 
+class _Draft:
+    """Becomes a Record once its fields are set. The constructor of a frozen dataclass would double the CPU time of reading."""
+
+
 def from_wire(wire: log.LogRecord) -> Record:
-    """Fills the record in one step. The constructor of a frozen dataclass would double the CPU time of reading."""
-    record = object.__new__(Record)
     key, value, headers = wire.key, wire.value, wire.headers
-    fields = {
-        "topic": wire.topic,
-        "partition": wire.partition,
-        "offset": wire.offset,
-        "key": key if key or wire.HasField("key") else None,
-        "value": value if value or wire.HasField("value") else None,
-        "headers": tuple([(each.key, each.value if each.HasField("value") else None) for each in headers]) if headers else (),
-        "timestamp_ms": wire.timestamp_ms,
-    }
-    object.__setattr__(record, "__dict__", fields)
+    draft: Any = _Draft()
+    draft.topic = wire.topic
+    draft.partition = wire.partition
+    draft.offset = wire.offset
+    draft.key = key if key or wire.HasField("key") else None
+    draft.value = value if value or wire.HasField("value") else None
+    draft.headers = _pairs(headers) if headers else ()
+    draft.timestamp_ms = wire.timestamp_ms
+    draft.__class__ = Record
+    record: Record = draft
     return record
+
+
+def unpack(packed: log.PackedRecords) -> list[Record]:
+    """Runs for each record that is read, so it calls no function of its own for one without headers."""
+    entries, read, headers = _ENTRY.iter_unpack(packed.entries), io.BytesIO(packed.contents).read, iter(packed.headers)
+    records: list[Record] = []
+    for run in packed.runs:
+        topic, partition = run.topic, run.partition
+        for offset, timestamp_ms, key_size, value_size, header_count in itertools.islice(entries, run.count):
+            draft: Any = _Draft()
+            draft.topic = topic
+            draft.partition = partition
+            draft.offset = offset
+            draft.key = read(key_size) if key_size >= 0 else None
+            draft.value = read(value_size) if value_size >= 0 else None
+            draft.headers = _pairs(itertools.islice(headers, header_count)) if header_count else ()
+            draft.timestamp_ms = timestamp_ms
+            draft.__class__ = Record
+            records.append(draft)
+    return records
+
+
+def _pairs(headers: Iterable[log.Header]) -> tuple[tuple[str, bytes | None], ...]:
+    return tuple([(each.key, each.value if each.HasField("value") else None) for each in headers])
 
 
 def epoch_ms(time: datetime | float) -> int:

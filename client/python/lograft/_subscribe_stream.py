@@ -20,10 +20,8 @@ class SubscribeStream(QueuedStream[log.SubscribeResponse]):
     def __init__(self, link: Link, on_failure: Callable[[LograftError], None]) -> None:
         self._deferred: deque[log.SubscribeResponse] = deque()
         super().__init__(link, "LogService/Subscribe", log.SubscribeResponse, log.SubscribeRequest(), on_failure)
-
-    def is_quiet(self) -> bool:
-        """True if the stream is open, and no response waits."""
-        return not self._deferred and self._responses.empty() and not self._is_over
+        self.is_quiet = self._responses.empty
+        """Once :meth:`next_response` has returned None: True until another response comes, or the stream ends."""
 
     def next_response(self, timeout: float) -> log.SubscribeResponse | None:
         return self._deferred.popleft() if self._deferred else self.receive(timeout)

@@ -1,12 +1,14 @@
 """Reads topics, alone or in a group, through the failures of brokers."""
 
 import contextlib
+import itertools
 import math
 import operator
 import sys
 import threading
 import time
 import uuid
+from collections import deque
 from collections.abc import Callable, Generator, Iterable, Iterator
 from datetime import datetime
 from typing import Any, TypeVar, overload
@@ -15,7 +17,7 @@ from . import _process
 from ._connection import LOG, PROBE_TIMEOUT, Connection, Link, Retries
 from ._credit import GrowingCredit
 from ._errors import LograftError, broker_too_old
-from ._handler_sends import SendTracker
+from ._handler_sends import TRACKERS, SendTracker
 from ._handling import CALLED_BY, Handling
 from ._reading import FENCED, NO_CALLBACKS, TICK, Callbacks, Reading, to_positions
 from ._records import Partition, Record, epoch_ms
@@ -68,6 +70,10 @@ class Subscription:
         self._changes = TopicChanges()
         self._current: list[Record] = []
         """The records that the application holds, and that do not count as handled yet."""
+        self._buffered: deque[Record] | None = None
+        """The records that may follow a single current one without further steps. Each other call ends that."""
+        self._passed: Record | None = None
+        """The last handled record that the reading has not been told of. It stands for the earlier ones of its partition."""
         self._sends = SendTracker()
         self._has_raised_send_failure = False
         self._has_dropped_current = False
@@ -94,7 +100,7 @@ class Subscription:
         self.close()
 
     def __iter__(self) -> Iterator[Record]:
-        return self._iterate(State.ITERATING, 1, operator.itemgetter(0))
+        return self._iterate(State.ITERATING, 1, operator.itemgetter(0), self._following)
 
     def batches(self, max_records: int = 500) -> Iterator[list[Record]]:
         """Iterates over lists of records. A list counts as handled when you ask for the next one."""
@@ -276,13 +282,16 @@ class Subscription:
         self._sends.is_open = False
         self._state = self._state.after_poll_is_cancelled()
 
-    def _iterate(self, state: State, max_records: int, present: Callable[[list[Record]], _T]) -> Generator[_T, None, None]:
+    def _iterate(
+        self, state: State, max_records: int, present: Callable[[list[Record]], _T], following: Callable[[], Iterable[_T]] = tuple
+    ) -> Generator[_T, None, None]:
         """The loop also ends in the `try`, so that an interrupt at that point leads to a second attempt."""
         _check_count(max_records)
         self._begin_loop(state)
         try:
             while records := self._next(max_records):
                 yield present(records)
+                yield from following()
             self._end_loop()
         except BaseException:
             self._end_loop()
@@ -315,8 +324,12 @@ class Subscription:
 
         def loop() -> None:
             while records := self._next(max_records or 1):
-                with self.trace(records[0]) if max_records is None else contextlib.nullcontext():
-                    handling.call(records[0] if max_records is None else list(records))
+                if max_records is not None:
+                    handling.call(list(records))
+                    continue
+                for record in itertools.chain(records[:1], self._following()):
+                    with self.trace(record):
+                        handling.call(record)
 
         called_by = CALLED_BY.set(self)
         try:
@@ -329,7 +342,8 @@ class Subscription:
         """A `finally` would leave the mark behind if its own first step were interrupted."""
         was_inside = self._is_inside
         try:
-            self._is_inside = True
+            self._is_inside, self._buffered = True, None
+            self._report_passed()
             result = call()
             self._is_inside = was_inside
             return result
@@ -346,20 +360,40 @@ class Subscription:
 
         The caller closes the subscription after any exception.
         """
-        if count == 1 and self._inside(self._next_buffered):
+        if count == 1 and next(self._following(), None):
             return self._current
         return self._inside(lambda: self._await_records(count, deadline))
 
-    def _next_buffered(self) -> bool:
-        """As :meth:`_next`, for a single record that needs no wait and no request. Most records take this cheap way."""
-        now, stream, reading = time.monotonic(), self._stream, self._reading
-        if stream is None or self._is_stopped or self._idle_since is not None or now >= self._pace.progress_due:
-            return False
-        self._mark_handled()
-        if not stream.is_quiet() or reading.handled.failure or reading.handled.is_full or not (record := reading.take_next()):
-            return False
-        self._hand_out([record], now)
-        return True
+    def _following(self) -> Iterator[Record]:
+        """Each step is a :meth:`_next` of one record. It ends as soon as that would need a wait or a request.
+
+        Most records take this way, and each further call of a function here would slow reading by about a tenth.
+        """
+        buffered, current, sends = self._buffered, self._current, self._sends
+        if not (buffered and current and self._stream):
+            return
+        is_quiet, clock, due, trackers = self._stream.is_quiet, time.monotonic, self._pace.progress_due, TRACKERS.get
+        record = current[0]
+        topic, partition = record.topic, record.partition
+        while buffered and self._buffered is buffered and not self._is_stopped and is_quiet() and (now := clock()) < due:
+            if sends.sends:
+                self._hold_for_sends()
+                if self._reading.handled.failure or self._reading.handled.is_full:
+                    self._buffered = None
+                    return
+            self._passed, self._taken_at = record, now
+            record = current[0] = buffered.popleft()
+            if record.partition != partition or record.topic != topic:
+                self._report_passed()
+                topic, partition = record.topic, record.partition
+            if sends.is_open and sends not in trackers():
+                sends.join()
+            yield record
+
+    def _report_passed(self) -> None:
+        if (record := self._passed) is not None:
+            self._reading.advance((record.topic, record.partition), record.offset + 1)
+            self._passed = None
 
     def _await_records(self, count: int, deadline: float) -> list[Record]:
         self._mark_handled()
@@ -393,6 +427,7 @@ class Subscription:
 
     def _hand_out(self, records: list[Record], now: float) -> None:
         self._current, self._taken_count, self._taken_at, self._idle_since = records, len(records), now, None
+        self._buffered = self._reading.rest_of_response() if len(records) == 1 else None
         if self._has_group:
             self._sends.join()
             self._sends.is_open = True
@@ -404,6 +439,7 @@ class Subscription:
         self._current = []
 
     def _hold_for_sends(self) -> None:
+        self._report_passed()
         if sends := self._sends.take():
             self._reading.handled.hold(sends)
 

@@ -168,7 +168,7 @@ async def work_async():
 
 
 async def read_async():
-    async for record in aio.Subscription(mock.Mock(_iterate=lambda *_: iter([["handled"]]), _next_buffered=lambda: False)):
+    async for record in aio.Subscription(mock.Mock(_iterate=lambda *_: iter([["handled"]]), _following=lambda: iter([]))):
         print(record)
 
 

@@ -1,3 +1,6 @@
+import dataclasses
+import itertools
+import sys
 import unittest
 from unittest import mock
 
@@ -6,6 +9,7 @@ from fakes import ScriptedConnection, death, described
 from lograft._credit import GrowingCredit
 from lograft._errors import LograftError
 from lograft._reading import Reading
+from lograft._records import Record
 from lograft._subscription import Subscription
 from lograft._transaction_packer import records_per_transaction
 from lograft.v1 import common_pb2 as common
@@ -37,6 +41,44 @@ class ReadingTest(unittest.TestCase):
 
         self.assertEqual(self.reading.take(1), [])
         self.assertEqual(self.sent, [log.SubscribeRequest(credit_bytes=77)])
+
+    def test_packed_records_are_those_that_the_broker_has_packed(self):
+        """SubscribeRecordPackerTest has the same bytes."""
+        trace, time_ms = {"key": "trace", "value": b"7"}, 2**40 + 3
+        packed = log.PackedRecords(
+            runs=[
+                {**PARTITION, "count": 2},
+                {"topic": "orders", "partition": 1, "count": 1},
+                {"topic": "returns", "partition": 1, "count": 1},
+            ],
+            entries=bytes.fromhex("""
+                0500000000000000 0300000000010000 01000000 03000000 01000000
+                0000008001000000 ffffffffffffffff 00000000 ffffffff 00000000
+                0000000000000000 0300000000010000 ffffffff 00000000 02000000
+                0900000000000000 0300000000010000 ffffffff 03000000 00000000"""),
+            contents=b"konetwo",
+            headers=[trace, {"key": "flag"}, trace],
+        )
+        self.reading.on_response(log.SubscribeResponse(packed_records=packed))
+
+        taken = self.reading.take(9)
+
+        expected = [
+            Record("orders", 0, 5, b"k", b"one", (("trace", b"7"),), time_ms),
+            Record("orders", 0, 2**32 + 2**31, b"", None, (), -1),
+            Record("orders", 1, 0, None, b"", (("flag", None), ("trace", b"7")), time_ms),
+            Record("returns", 1, 9, None, b"two", (), time_ms),
+        ]
+        self.assertEqual(taken, expected)
+        self.assertRaises(dataclasses.FrozenInstanceError, setattr, taken[0], "offset", 6)
+
+    def test_a_fast_reader_commits_ten_times_a_second_and_not_after_each_response(self):
+        for offset in range(64):
+            self.reading.on_response(records(offset))
+            self.reading.take(1, offset / 128)
+            self.reading.advance(("orders", 0), offset + 1)
+
+        self.assertEqual([each for each in self.sent if each.HasField("commit")], [commit(each) for each in (1, 14, 27, 40, 53)])
 
     def test_a_batch_joins_the_small_responses_that_wait(self):
         for offset in range(4):
@@ -139,6 +181,37 @@ class SubscriptionTest(unittest.TestCase):
         with_group.close()
 
         self.assertEqual([each for each in connection.links[0].requests if each.HasField("commit")][-1], commit(2))
+
+    def test_each_partition_of_a_response_is_committed_up_to_its_last_handled_record(self):
+        places = [("orders", 0, 0), ("orders", 0, 1), ("orders", 1, 5), ("returns", 1, 7), ("orders", 1, 6), ("orders", 1, 7)]
+        mixed = [{"topic": topic, "partition": partition, "offset": offset} for topic, partition, offset in places]
+        connection = ScriptedConnection(sends(log.SubscribeResponse(records=mixed)))
+        with_group = Subscription(connection, log.SubscribeRequest.Start(topics=["orders", "returns"], group="billing"))
+
+        for record in with_group:
+            if (record.topic, record.partition, record.offset) == places[-1]:
+                break
+        with_group.close()
+
+        committed = {(at.topic, at.partition): at.offset for each in connection.links[0].requests for at in each.commit.positions}
+        self.assertEqual(committed, {("orders", 0): 2, ("orders", 1): 7, ("returns", 1): 8})
+
+    def test_a_loop_calls_no_function_of_the_package_for_most_records(self):
+        connection = ScriptedConnection(sends(records(*range(1000))))
+        loop = iter(Subscription(connection, log.SubscribeRequest.Start(topics=["orders"], group="billing")))
+        calls = []
+
+        with mock.patch("lograft._subscription.time", monotonic=float):
+            next(loop)
+            sys.setprofile(lambda frame, event, _: event == "call" and calls.append(frame.f_code.co_name))
+            try:
+                taken = list(itertools.islice(loop, 999))
+            finally:
+                sys.setprofile(None)
+            loop.close()
+
+        self.assertEqual(len(taken), 999)
+        self.assertLess(len([each for each in calls if each not in ("_iterate", "_following")]), 100)
 
     def test_a_second_loop_is_refused_and_leaves_the_first_as_it_is(self):
         connection = ScriptedConnection(sends(records(0, 1)))
