@@ -4,7 +4,7 @@ import itertools
 import math
 import operator
 from collections import deque
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from ._batch import BATCH_BYTES, BATCH_RECORDS, Batch, BatchRequest, Outcome
 from ._errors import LograftError, of_failure, refuses_producer, refuses_stream
@@ -80,17 +80,20 @@ class Outbox:
             partitioner = self._partitioners.get(topic)
             age = now - partitioner.described_at if partitioner else math.inf
             if partitioner and age < 2 * REFRESH_SECONDS:
-                self._place(topic, run, partitioner)
+                self._place(topic, list(run), partitioner)
             else:
                 self._unplaced.setdefault(topic, deque()).extend(run)
             if age >= REFRESH_SECONDS:
                 self._lookups_due.setdefault(topic, now)
 
-    def _place(self, topic: str, records: Iterable[Queued], partitioner: Partitioner) -> None:
+    def _place(self, topic: str, records: Sequence[Queued], partitioner: Partitioner) -> None:
+        by_key = partitioner.choose_for_keys([each.key for each in records if each.partition is None and each.key is not None])
         for record in records:
             size = len(record.encoded)
             if record.partition is None:
-                record.partition = partitioner.choose(record.key, size, self.window.stalled)
+                record.partition = (
+                    partitioner.choose_without_key(size, self.window.stalled) if record.key is None else next(by_key)
+                )
             partition = topic, record.partition
             batch = self._newest.get(partition)
             if (

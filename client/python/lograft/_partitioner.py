@@ -3,7 +3,7 @@
 import hashlib
 import random
 import struct
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 
 from ._batch import BATCH_BYTES, BATCH_RECORDS
 from ._records import Partition
@@ -12,20 +12,56 @@ _SEED = 0x9747B28C
 _MULTIPLIER = 0x5BD1E995
 _MASK = 0xFFFF_FFFF
 _SEQUENCES_TOGETHER = 1_000
+# Fewer keys are hashed faster one by one.
+_HASHED_TOGETHER_MIN = 6
 _words = struct.Struct("<I").iter_unpack
 
 
 def murmur2(key: bytes) -> int:
     """The hash of the Java SDK and of Kafka's Java client, without its sign bit."""
     whole = len(key) & ~3
-    mixed: int = _SEED ^ len(key)
-    for (word,) in _words(key[:whole]):
-        word = word * _MULTIPLIER & _MASK
-        mixed = (mixed * _MULTIPLIER ^ (word ^ word >> 24) * _MULTIPLIER) & _MASK
-    if whole < len(key):
-        mixed = (mixed ^ int.from_bytes(key[whole:], "little")) * _MULTIPLIER & _MASK
-    mixed = (mixed ^ mixed >> 13) * _MULTIPLIER & _MASK
-    return (mixed ^ mixed >> 15) & 0x7FFF_FFFF
+    return _mix(len(key), _words(key[:whole]), int.from_bytes(key[whole:], "little"), 1)
+
+
+def murmur2_each(keys: Sequence[bytes]) -> Iterator[int]:
+    """Hashes the keys of each length together. One by one, that would be the largest part of publishing."""
+    if len(keys) < _HASHED_TOGETHER_MIN:
+        return map(murmur2, keys)
+    lengths = list(map(len, keys))
+    groups: dict[int, list[bytes]] = {length: [] for length in set(lengths)}
+    for length, key in zip(lengths, keys, strict=True):
+        groups[length].append(key)
+    hashes = {length: iter(_murmur2_together(group)) for length, group in groups.items()}
+    return (next(hashes[length]) for length in lengths)
+
+
+def _murmur2_together(keys: Sequence[bytes]) -> Iterable[int]:
+    """For keys of one length. Each has a lane of 64 bits in a long integer, so one operation serves them all."""
+    count, length = len(keys), len(keys[0])
+    if count < _HASHED_TOGETHER_MIN:
+        return map(murmur2, keys)
+    whole_words, padding = length // 4, bytes(4 - length % 4)
+    words, lanes = memoryview(padding.join(keys) + padding).cast("I"), memoryview(bytearray(8 * count)).cast("I")
+
+    def word_of_each(index: int) -> int:
+        lanes[::2] = words[index :: whole_words + 1]
+        return int.from_bytes(lanes, "little")
+
+    ones = int.from_bytes((1).to_bytes(8, "little") * count, "little")
+    hashes = _mix(length, ((word_of_each(index),) for index in range(whole_words)), word_of_each(whole_words), ones)
+    return struct.unpack(f"<{count}Q", hashes.to_bytes(8 * count, "little"))
+
+
+def _mix(length: int, words: Iterable[tuple[int, ...]], rest: int, ones: int) -> int:
+    """:param ones: has a 1 in each lane. No product exceeds a lane, and the mask removes what a shift brings in."""
+    mask, mixed = ones * _MASK, ones * (_SEED ^ length)
+    for (word,) in words:
+        word = word * _MULTIPLIER & mask
+        mixed = (mixed * _MULTIPLIER ^ (word ^ word >> 24 & mask) * _MULTIPLIER) & mask
+    if length % 4:
+        mixed = (mixed ^ rest) * _MULTIPLIER & mask
+    mixed = (mixed ^ mixed >> 13 & mask) * _MULTIPLIER & mask
+    return (mixed ^ mixed >> 15) & ones * 0x7FFF_FFFF
 
 
 def named_producer_id(name: str) -> int:
@@ -52,11 +88,13 @@ class Partitioner:
     def has(self, partition: int) -> bool:
         return 0 <= partition < len(self._has_leader)
 
-    def choose(self, key: bytes | None, size: int, stalled: Container[Partition]) -> int:
+    def choose_for_keys(self, keys: Sequence[bytes]) -> Iterator[int]:
+        count = len(self._has_leader)
+        return (each % count for each in murmur2_each(keys))
+
+    def choose_without_key(self, size: int, stalled: Container[Partition]) -> int:
         """Records without a key stay with a partition for a batch's worth, and avoid those that do not work."""
         count = len(self._has_leader)
-        if key is not None:
-            return murmur2(key) % count
         if self._records_left == 0 or self._bytes_left < size or (self._topic, self._sticky) in stalled:
             following = ((self._sticky + step) % count for step in range(1, count + 1))
             working = (each for each in following if self._has_leader[each] and (self._topic, each) not in stalled)

@@ -5,7 +5,7 @@ import unittest
 from fakes import described
 
 from lograft._outbox import Outbox
-from lograft._partitioner import murmur2
+from lograft._partitioner import murmur2, murmur2_each
 from lograft._queued import Queued
 from lograft._records import encode
 from lograft.v1 import log_service_pb2 as log
@@ -39,6 +39,12 @@ class OutboxTest(unittest.TestCase):
     def test_keys_have_the_hashes_of_the_java_sdk(self):
         hashes = {"": 275646681, "a": 584102524, "é": 186971271, "€": 795291646, "four": 299630654, "ÿÿÿÿÿ": 685701269}
         self.assertEqual({key: murmur2(key.encode()) for key in hashes}, hashes)
+
+    def test_keys_that_are_hashed_together_get_the_same_hashes_as_one_by_one(self):
+        draw = random.Random(1)
+        keys = [draw.randbytes(draw.randrange(40)) for _ in range(400)] + [b"\xff" * length for length in range(45)]
+
+        self.assertEqual(list(murmur2_each(keys)), [murmur2(key) for key in keys])
 
     def test_a_stalled_partition_holds_back_only_its_own_records(self):
         _, late = self.stall()
