@@ -179,8 +179,7 @@ public final class GrpcServiceFactory {
         GrpcListOffsetsHandler offsets =
                 new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets());
         MetadataWatchRegistry watches = new MetadataWatchRegistry(state, threads.metadata());
-        session.addListener(watches::resendIfAclsChanged);
-        session.addListener((before, now, records) -> watches.changed());
+        session.addListener(watches::imageChanged);
         BrokerFencingHistory fencing = new BrokerFencingHistory();
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));

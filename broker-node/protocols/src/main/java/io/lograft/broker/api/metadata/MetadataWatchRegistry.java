@@ -14,13 +14,14 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds all clients' metadata subscriptions, and pushes changes to them. {@link #changed} is called on the metadata
+ * Holds all clients' metadata subscriptions, and pushes changes to them. {@link #imageChanged} is called on the metadata
  * loop. Subscriptions may be added from any thread.
  */
 public final class MetadataWatchRegistry {
@@ -37,9 +38,22 @@ public final class MetadataWatchRegistry {
         this.loop = loop;
     }
 
-    /** Updates all clients after a change of the image or the controller. Call on the metadata loop. */
-    public void changed() {
-        watches.forEach(MetadataWatchSender::update);
+    /** Updates all clients. A changed ACL or role may show or hide any topic. Call on the metadata loop. */
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (watches.isEmpty()) {
+            return;
+        }
+        if (!before.sharesAccessWith(now)
+                && records.map(all -> all.stream().anyMatch(MetadataWatchRegistry::affectsAuthorization))
+                        .orElse(true)) {
+            watches.forEach(MetadataWatchSender::requireFullUpdate);
+        }
+        List<TopicDifference> shared = new ArrayList<>(List.of(new TopicDifference(before, now, records)));
+        for (MetadataWatchSender watch : watches) {
+            // Many clients must not delay the heartbeats.
+            loop.checkIn();
+            watch.update(shared);
+        }
     }
 
     void add(WatchMetadataRequest request, ServerCallStreamObserver<WatchMetadataResponse> client) {
@@ -66,18 +80,6 @@ public final class MetadataWatchRegistry {
         });
         if (!isTaken) {
             GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, "the metadata loop is overloaded");
-        }
-    }
-
-    /**
-     * Forces full updates if an ACL or role has changed, as that may show or hide any topic. Call on the loop, before
-     * {@link #changed}.
-     */
-    public void resendIfAclsChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
-        if (!before.sharesAccessWith(now)
-                && records.map(all -> all.stream().anyMatch(MetadataWatchRegistry::affectsAuthorization))
-                        .orElse(true)) {
-            watches.forEach(MetadataWatchSender::requireFullUpdate);
         }
     }
 

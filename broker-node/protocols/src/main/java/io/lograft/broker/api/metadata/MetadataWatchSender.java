@@ -4,11 +4,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.TopicImage;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Objects;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -37,15 +38,20 @@ final class MetadataWatchSender {
 
     /** Sends the changes, if the client is ready for them. */
     void update() {
+        update(new ArrayList<>());
+    }
+
+    /** Sends the changes like {@link #update()}. It takes the topics from the shared differences, and adds a missing one. */
+    void update(List<TopicDifference> shared) {
         ClusterImage now = state.image();
         if (!client.isReady() || client.isCancelled() || now.index() < knownIndex || now.index() == 0) {
             return;
         }
         int controller = state.controller().map(id -> id.value()).orElse(-1);
         if (sent == null) {
-            client.onNext(full(now, controller));
+            client.onNext(full(now, controller, difference(ClusterImage.empty(), now, shared)));
         } else if (sent.index() != now.index() || controller != sentController) {
-            WatchMetadataResponse.Builder change = change(now, controller);
+            WatchMetadataResponse.Builder change = change(now, controller, difference(sent, now, shared));
             if (hasChanges(change) || controller != sentController) {
                 client.onNext(change.build());
             }
@@ -59,20 +65,25 @@ final class MetadataWatchSender {
         sent = null;
     }
 
-    private WatchMetadataResponse full(ClusterImage now, int controller) {
+    private static TopicDifference difference(ClusterImage from, ClusterImage to, List<TopicDifference> shared) {
+        for (TopicDifference known : shared) {
+            if (known.isBetween(from, to)) {
+                return known;
+            }
+        }
+        shared.add(new TopicDifference(from, to, Optional.empty()));
+        return shared.getLast();
+    }
+
+    private WatchMetadataResponse full(ClusterImage now, int controller, TopicDifference all) {
         WatchMetadataResponse.Builder message = message(now, controller).setFull(true);
         for (BrokerImage broker : now.brokers().values()) {
             message.addBrokers(ClusterMetadataProtoEncoder.broker(broker, state));
         }
-        for (TopicImage topic : now.topics()) {
-            if (isWatched(topic.name())) {
-                message.addTopics(ClusterMetadataProtoEncoder.topic(topic));
-            }
-        }
-        return message.build();
+        return message.addAllTopics(all.changed(this::isWatched)).build();
     }
 
-    private WatchMetadataResponse.Builder change(ClusterImage now, int controller) {
+    private WatchMetadataResponse.Builder change(ClusterImage now, int controller, TopicDifference difference) {
         WatchMetadataResponse.Builder message = message(now, controller);
         for (BrokerImage broker : now.brokers().values()) {
             boolean isRoleChanged = controller != sentController
@@ -83,19 +94,8 @@ final class MetadataWatchSender {
                 message.addBrokers(ClusterMetadataProtoEncoder.broker(broker, state));
             }
         }
-        for (TopicImage topic : now.topics()) {
-            // An image shares its unchanged parts with the one before, so most comparisons end at once.
-            TopicImage before = sent.topic(topic.id()).orElse(null);
-            if (isWatched(topic.name()) && !Objects.equals(topic, before)) {
-                message.addTopics(ClusterMetadataProtoEncoder.topic(topic));
-            }
-        }
-        for (String name : sent.topicIdsByName().keySet()) {
-            if (isWatched(name) && !now.topicIdsByName().containsKey(name)) {
-                message.addRemovedTopics(name);
-            }
-        }
-        return message;
+        return message.addAllTopics(difference.changed(this::isWatched))
+                .addAllRemovedTopics(difference.removed(this::isWatched));
     }
 
     private static WatchMetadataResponse.Builder message(ClusterImage now, int controller) {

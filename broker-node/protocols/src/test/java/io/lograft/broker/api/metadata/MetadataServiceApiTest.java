@@ -12,6 +12,9 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -37,6 +40,7 @@ import io.lograft.wire.ErrorCodes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -284,6 +288,30 @@ final class MetadataServiceApiTest {
     }
 
     @Test
+    void watchesShareTheTopicsThatTheRecordsOfAChangeName() {
+        cluster.topic("grown", 1);
+        cluster.topic("deleted", 1);
+        cluster.topic("other", 1);
+        RecordingClient<WatchMetadataResponse> first = watch(WatchMetadataRequest.getDefaultInstance());
+        RecordingClient<WatchMetadataResponse> second = watch(WatchMetadataRequest.getDefaultInstance());
+        ClusterImage before = cluster.image();
+        List<MetadataRecord> records = Stream.of(
+                        new MetadataCommand.AddPartitions("grown", 2, 0, 0),
+                        new MetadataCommand.DeleteTopic("deleted", Optional.empty()))
+                .flatMap(command ->
+                        MetadataCommandDispatcher.decide(before, before.index() + 1, command).records().stream())
+                .toList();
+        cluster.apply(records);
+        loop.execute(() -> watches.imageChanged(before, cluster.image(), Optional.of(records)));
+        drain();
+
+        WatchMetadataResponse change = first.messages.get(1);
+        assertThat(change.getTopicsList()).extracting(TopicDescription::getName).containsExactly("grown");
+        assertThat(change.getRemovedTopicsList()).containsExactly("deleted");
+        assertThat(second.messages.get(1).getTopics(0)).isSameAs(change.getTopics(0));
+    }
+
+    @Test
     void aWatchIsSilentAboutOtherTopics() {
         cluster.topic("orders", 1);
         RecordingClient<WatchMetadataResponse> client =
@@ -371,7 +399,8 @@ final class MetadataServiceApiTest {
     }
 
     private void changed() {
-        loop.execute(watches::changed);
+        ClusterImage now = cluster.image();
+        loop.execute(() -> watches.imageChanged(now, now, Optional.of(List.of())));
         drain();
     }
 
