@@ -43,7 +43,7 @@ final class MetadataArchitectureTest {
             only(IMAGE, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, "org.pcollections..");
 
     @ArchTest
-    static final ArchRule PLACEMENT_USES_IMAGE = only(PLACEMENT, JAVA, COLLECTIONS, MODEL, COMMAND, IMAGE);
+    static final ArchRule PLACEMENT_USES_IMAGE = only(PLACEMENT, JAVA, COLLECTIONS, MODEL, SETTING, COMMAND, IMAGE);
 
     @ArchTest
     static final ArchRule CONTROL_USES_IMAGE =

@@ -32,6 +32,8 @@ public enum Feature {
     COPY_RESTORES(11),
     /** A starting broker reports many logs under one registration. Below this version, each part takes two more. */
     LOG_REPORTS(11),
+    /** Brokers announce how many replicas they may have. Below this version, there is no limit. */
+    REPLICA_LIMITS(11),
     /** No new schema ids if a mirror leaves schemas behind. A restore of the metadata sets the pause at any version. */
     PAUSED_SCHEMA_IDS(11);
 

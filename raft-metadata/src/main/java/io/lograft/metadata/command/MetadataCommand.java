@@ -3,6 +3,7 @@ package io.lograft.metadata.command;
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -314,6 +315,9 @@ public sealed interface MetadataCommand {
         public static Optional<Feature> featureOf(String key) {
             if (key.equals(OperationsSettingTable.SCHEMA_IDS_PAUSED.key())) {
                 return Optional.of(Feature.PAUSED_SCHEMA_IDS);
+            }
+            if (key.equals(ReplicationSettingTable.BROKER_PARTITIONS_MAX.key())) {
+                return Optional.of(Feature.REPLICA_LIMITS);
             }
             return key.equals(GroupSettingTable.EARLIEST_RESET.key())
                     ? Optional.of(Feature.EARLIEST_RESET)

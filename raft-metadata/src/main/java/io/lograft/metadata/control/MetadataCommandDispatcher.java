@@ -121,20 +121,9 @@ public final class MetadataCommandDispatcher {
                 placed.reply());
     }
 
-    /** The reply that a command which adds partitions would get. Cheap, as it places no replicas. */
-    public static MetadataCommandReply validateAddition(ClusterImage image, MetadataCommand command) {
-        Optional<MetadataCommandResult> refusal = switch (command) {
-            case MetadataCommand.AddPartitions add ->
-                MirrorCommandHandler.checkNotMirrored(image, add.name())
-                        .or(() -> TopicMetadataCommandHandler.checkAddition(image, add, Optional.empty()));
-            case MetadataCommand.PlacePartitions place ->
-                MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
-                        .or(() -> ManualAssignmentValidator.check(image, place.replicas()))
-                        .or(() -> TopicMetadataCommandHandler.checkAddition(
-                                image, place.partitions(), Optional.of(place.replicas())));
-            default -> throw new IllegalArgumentException(command + " adds no partitions");
-        };
-        return refusal.map(MetadataCommandResult::reply).orElse(MetadataCommandReply.OK);
+    /** Returns the reply that the command would get in this image. */
+    public static MetadataCommandReply validate(ClusterImage image, MetadataCommand command) {
+        return decide(image, image.index() + 1, command).reply();
     }
 
     private static MetadataCommandResult form(ClusterImage image, MetadataCommand.FormCluster command) {

@@ -13,12 +13,15 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.ReplicaLimit;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -43,6 +46,9 @@ final class ReassignmentCommandHandler {
     private final LeaderAndIsrSelector choice;
     private final PartitionChangeBatch changes;
     private final PartitionChangeBuilder.Factory drafts;
+
+    /** The replicas that this command has given each broker so far. */
+    private final Map<BrokerId, Integer> addedCounts = new HashMap<>();
 
     private ReassignmentCommandHandler(ClusterImage image, PartitionChangeBuilder.Factory drafts) {
         this.image = image;
@@ -180,7 +186,17 @@ final class ReassignmentCommandHandler {
                 ? Optional.empty()
                 : Optional.of(
                         new Reassignment(target.replicas(), added, target.throttleBytesPerSecond(), target.reason()));
-        return assign(name, new Change(topic, partition, next, towards), target.reason());
+        List<BrokerId> receivers =
+                added.stream().filter(broker -> !partition.isReplica(broker)).toList();
+        MetadataCommandReply reply = receivers.stream()
+                .flatMap(broker ->
+                        ReplicaLimit.refusal(image, name, broker, addedCounts.getOrDefault(broker, 0) + 1).stream())
+                .findFirst()
+                .orElseGet(() -> assign(name, new Change(topic, partition, next, towards), target.reason()));
+        if (reply.isOk()) {
+            receivers.forEach(broker -> addedCounts.merge(broker, 1, Integer::sum));
+        }
+        return reply;
     }
 
     private Optional<MetadataCommandReply> checkReplicas(

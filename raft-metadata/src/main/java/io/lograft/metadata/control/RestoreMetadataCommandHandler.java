@@ -115,7 +115,7 @@ public final class RestoreMetadataCommandHandler {
 
     /** Creates a topic that restored metadata lack. The cluster has had it, so a mirror has no better claim to its name. */
     public static MetadataCommandResult recover(ClusterImage image, MetadataCommand.CreateTopic topic) {
-        return TopicMetadataCommandHandler.create(image, topic);
+        return TopicMetadataCommandHandler.recover(image, topic);
     }
 
     /** Refuses the restore, unless the step is a {@link TopicNameExchange} of an earlier version. */

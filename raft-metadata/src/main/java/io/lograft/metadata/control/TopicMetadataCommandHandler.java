@@ -14,6 +14,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.ReplicaLimit;
 import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
@@ -34,16 +35,24 @@ final class TopicMetadataCommandHandler {
 
     /** Creates a topic with automatic replica placement. */
     static MetadataCommandResult create(ClusterImage image, CreateTopic command) {
-        return create(image, command, Optional.empty());
+        return create(image, command, Optional.empty(), command.internal());
+    }
+
+    /** Creates a topic whose logs the brokers already have, so that their {@link ReplicaLimit} does not apply. */
+    static MetadataCommandResult recover(ClusterImage image, CreateTopic command) {
+        return create(image, command, Optional.empty(), true);
     }
 
     static MetadataCommandResult create(ClusterImage image, PlaceTopic command) {
         return ManualAssignmentValidator.check(image, command.replicas())
-                .orElseGet(() -> create(image, command.topic(), Optional.of(command.replicas())));
+                .orElseGet(() -> create(image, command.topic(), Optional.of(command.replicas()), false));
     }
 
     private static MetadataCommandResult create(
-            ClusterImage image, CreateTopic command, Optional<List<List<BrokerId>>> chosenReplicas) {
+            ClusterImage image,
+            CreateTopic command,
+            Optional<List<List<BrokerId>>> chosenReplicas,
+            boolean mayExceedLimit) {
         Optional<MetadataCommandReply> refusal = TopicNameAndConfigValidator.checkName(command.name())
                 .or(() -> TopicNameAndConfigValidator.checkConfigs(command.configs(), image.metadataVersion()));
         if (refusal.isPresent()) {
@@ -90,6 +99,13 @@ final class TopicMetadataCommandHandler {
                                     ? ", and " + TopicNameAndConfigValidator.REPLICAS_MAX + " is the limit"
                                     : ""));
         }
+        List<List<BrokerId>> replicas = chosenReplicas.orElseGet(
+                () -> TopicPlacement.place(image, partitionCount, replicationFactor, command.placementSeed()));
+        Optional<MetadataCommandReply> excess =
+                mayExceedLimit ? Optional.empty() : ReplicaLimit.refusal(image, command.name(), replicas);
+        if (excess.isPresent()) {
+            return new MetadataCommandResult(List.of(), excess.get());
+        }
         MetadataCommandReply reply = MetadataCommandReply.ok(
                 new MetadataCommandReply.TopicOutcome(command.id(), partitionCount, replicationFactor));
         if (command.validateOnly()) {
@@ -102,10 +118,7 @@ final class TopicMetadataCommandHandler {
                 chosenReplicas.isPresent()
                         ? TopicGrowth.NONE
                         : ReplicationFactorTopUpPlanner.of(image, command, replicationFactor)));
-        List<List<ReplicaAssignment>> placement = ManualAssignmentValidator.place(
-                image,
-                chosenReplicas.orElseGet(
-                        () -> TopicPlacement.place(image, partitionCount, replicationFactor, command.placementSeed())));
+        List<List<ReplicaAssignment>> placement = ManualAssignmentValidator.place(image, replicas);
         for (int partition = 0; partition < partitionCount; partition++) {
             records.add(partitionRecord(new PartitionId(command.id(), partition), placement.get(partition)));
         }
@@ -177,7 +190,7 @@ final class TopicMetadataCommandHandler {
                 .orElseGet(() -> addPartitions(image, command.partitions(), Optional.of(command.replicas())));
     }
 
-    static Optional<MetadataCommandResult> checkAddition(
+    private static Optional<MetadataCommandResult> checkAddition(
             ClusterImage image, AddPartitions command, Optional<List<List<BrokerId>>> chosenReplicas) {
         Optional<TopicImage> topic = image.topic(command.name());
         if (topic.isEmpty()) {
@@ -230,16 +243,19 @@ final class TopicMetadataCommandHandler {
         int present = topic.partitions().size();
         int added = command.partitionCount() - present;
         int replicationFactor = topic.replicationFactor();
+        List<List<BrokerId>> replicas = chosenReplicas.orElseGet(() -> added == 0
+                ? List.of()
+                : TopicPlacement.place(image, added, replicationFactor, command.placementSeed()));
+        Optional<MetadataCommandReply> excess = ReplicaLimit.refusal(image, command.name(), replicas);
+        if (excess.isPresent()) {
+            return new MetadataCommandResult(List.of(), excess.get());
+        }
         List<MetadataRecord> records = new ArrayList<>(added);
         if (added > 0 && command.timeMs() > 0) {
             TopicGrowth growth = topic.growth().withAddition(present, command.timeMs());
             records.add(topic.withGrowth(growth).toRecord());
         }
-        List<List<ReplicaAssignment>> placement = ManualAssignmentValidator.place(
-                image,
-                chosenReplicas.orElseGet(() -> added == 0
-                        ? List.of()
-                        : TopicPlacement.place(image, added, replicationFactor, command.placementSeed())));
+        List<List<ReplicaAssignment>> placement = ManualAssignmentValidator.place(image, replicas);
         for (int index = 0; index < added; index++) {
             PartitionId id = new PartitionId(topic.id(), present + index);
             PartitionRecord created = partitionRecord(id, placement.get(index));

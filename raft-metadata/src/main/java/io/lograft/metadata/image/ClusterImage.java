@@ -48,7 +48,8 @@ public final class ClusterImage {
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
-            MirrorsImage.NONE);
+            MirrorsImage.NONE,
+            new ReplicaCounts());
 
     private final long index;
     private final ClusterRecord cluster;
@@ -60,6 +61,7 @@ public final class ClusterImage {
     private final TreePMap<SettingsOwner, SortedMap<String, String>> settings;
     private final TreePMap<String, AccessEntry> access;
     private final MirrorsImage mirrors;
+    private final ReplicaCounts replicaCounts;
 
     ClusterImage(
             long index,
@@ -71,7 +73,8 @@ public final class ClusterImage {
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
             TreePMap<String, AccessEntry> access,
-            MirrorsImage mirrors) {
+            MirrorsImage mirrors,
+            ReplicaCounts replicaCounts) {
         this.index = index;
         this.cluster = cluster;
         this.nextProducerId = nextProducerId;
@@ -82,6 +85,7 @@ public final class ClusterImage {
         this.settings = settings;
         this.access = access;
         this.mirrors = mirrors;
+        this.replicaCounts = replicaCounts;
     }
 
     /** The image before the first entry of the log. */
@@ -100,7 +104,7 @@ public final class ClusterImage {
             throw new IllegalStateException("metadata index " + newIndex + " does not follow " + index);
         }
         ClusterImageBuilder batch =
-                new ClusterImageBuilder(brokers, topicsById, topicIdsByName, settings, access, mirrors);
+                new ClusterImageBuilder(brokers, topicsById, topicIdsByName, settings, access, mirrors, replicaCounts);
         ClusterRecord identity = cluster;
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
         RemoteStorageImage stored = remote;
@@ -234,6 +238,10 @@ public final class ClusterImage {
     /** The rack that a broker has named; empty for none. */
     public String rack(BrokerId broker) {
         return settings(SettingsOwner.broker(broker)).getOrDefault(OperationsSettingTable.RACK.key(), "");
+    }
+
+    public ReplicaCounts replicaCounts() {
+        return replicaCounts;
     }
 
     /** Returns true for a node with {@code process.roles=controller}, which gets no replicas. */

@@ -37,6 +37,7 @@ final class ClusterImageBuilder {
     private TreePMap<SettingsOwner, SortedMap<String, String>> settings;
     private TreePMap<String, AccessEntry> access;
     private MirrorsImage mirrors;
+    private final ReplicaCounts replicaCounts;
     private final Map<TopicId, List<PartitionImage>> changedPartitions = new TreeMap<>();
 
     ClusterImageBuilder(
@@ -45,13 +46,15 @@ final class ClusterImageBuilder {
             TreePMap<String, TopicId> topicIdsByName,
             TreePMap<SettingsOwner, SortedMap<String, String>> settings,
             TreePMap<String, AccessEntry> access,
-            MirrorsImage mirrors) {
+            MirrorsImage mirrors,
+            ReplicaCounts replicaCounts) {
         this.brokers = brokers;
         this.topicsById = topicsById;
         this.topicIdsByName = topicIdsByName;
         this.settings = settings;
         this.access = access;
         this.mirrors = mirrors;
+        this.replicaCounts = new ReplicaCounts(replicaCounts);
     }
 
     void put(BrokerRecord record) {
@@ -113,13 +116,17 @@ final class ClusterImageBuilder {
         if (number == partitions.size()) {
             partitions.add(PartitionImage.of(record));
         } else {
-            partitions.set(number, PartitionImage.of(record));
+            replicaCounts.add(partitions.set(number, PartitionImage.of(record)), -1);
         }
+        replicaCounts.add(partitions.get(number), 1);
     }
 
     void remove(RemoveTopicRecord record) {
         TopicImage topic = topicsById.get(record.id());
         check(topic != null, () -> "no topic for " + record);
+        changedPartitions
+                .getOrDefault(record.id(), topic.partitions())
+                .forEach(partition -> replicaCounts.add(partition, -1));
         changedPartitions.remove(record.id());
         topicsById = topicsById.minus(record.id());
         topicIdsByName = topicIdsByName.minus(topic.name());
@@ -141,7 +148,8 @@ final class ClusterImageBuilder {
                 topicIdsByName,
                 settings,
                 access,
-                mirrors);
+                mirrors,
+                replicaCounts);
     }
 
     /** The text is made only for a violation: an entry of the log may change thousands of partitions. */

@@ -3,14 +3,12 @@ package io.lograft.metadata.placement;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.image.ReplicaCounts;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Assigns the replicas of new partitions to live brokers, round robin, so that a topic's leader counts differ by at
@@ -32,19 +30,35 @@ public final class TopicPlacement {
     }
 
     /**
-     * The replicas of each partition, the preferred leader first.
+     * The replicas of each partition, the preferred leader first. A broker whose share would exceed its {@link
+     * ReplicaLimit} gets none, if the others can take them all.
      *
      * @param replicationFactor at most the number of candidates
      * @param seed turns the start of the round among equals, and the first distance to followers
      */
     public static List<List<BrokerId>> place(ClusterImage image, int partitionCount, int replicationFactor, long seed) {
-        RackPlacementPolicy<BrokerId> racks = new RackPlacementPolicy<>(image::rack);
         List<BrokerId> some = withRoom(image);
         // Brokers that are sick or have no room get replicas only if there are too few others.
-        List<BrokerId> brokers = racks.alternating(
+        List<BrokerId> brokers = new ArrayList<>(
                 some.size() >= replicationFactor
                         ? some
                         : candidates(image).stream().map(BrokerImage::id).toList());
+        List<List<BrokerId>> onAll = rotate(image, brokers, partitionCount, replicationFactor, seed);
+        List<List<BrokerId>> placed = onAll;
+        while (brokers.removeAll(ReplicaLimit.exceeded(image, placed).keySet())) {
+            if (brokers.size() < replicationFactor) {
+                return onAll;
+            }
+            placed = rotate(image, brokers, partitionCount, replicationFactor, seed);
+        }
+        return placed;
+    }
+
+    private static List<List<BrokerId>> rotate(
+            ClusterImage image, List<BrokerId> receivers, int partitionCount, int replicationFactor, long seed) {
+        RackPlacementPolicy<BrokerId> racks = new RackPlacementPolicy<>(image::rack);
+        List<BrokerId> some = withRoom(image);
+        List<BrokerId> brokers = racks.alternating(receivers);
         int count = brokers.size();
         int start = start(image, brokers, seed);
         long distance = Math.floorMod(Long.rotateRight(seed, 32), Math.max(1, count - 1));
@@ -58,7 +72,7 @@ public final class TopicPlacement {
                 followers.add(brokers.get((first + step) % count));
             }
             List<BrokerId> replicas = racks.fill(List.of(brokers.get(first)), followers, replicationFactor);
-            // Such a broker leads only if no other can.
+            // A broker that is sick or has no room leads only if no other can.
             replicas.sort(Comparator.comparing(broker -> !some.contains(broker)));
             partitions.add(replicas);
         }
@@ -68,7 +82,7 @@ public final class TopicPlacement {
     /** The replicas of a partition that has too few, followed by as many of the missing ones as brokers can take. */
     public static List<BrokerId> complete(ClusterImage image, PartitionImage partition, int replicationFactor) {
         List<BrokerId> free = new ArrayList<>(withRoom(image));
-        free.removeIf(partition::isReplica);
+        free.removeIf(broker -> partition.isReplica(broker) || ReplicaLimit.room(image, broker) == 0);
         Collections.rotate(free, partition.partition());
         return new RackPlacementPolicy<>(image::rack).fill(partition.replicaIds(), free, replicationFactor);
     }
@@ -81,17 +95,12 @@ public final class TopicPlacement {
     }
 
     private static int start(ClusterImage image, List<BrokerId> brokers, long seed) {
-        Map<BrokerId, Integer> preferred = new HashMap<>();
-        for (TopicImage topic : image.hostedTopics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                preferred.merge(partition.replicas().get(0).broker(), 1, Integer::sum);
-            }
-        }
+        ReplicaCounts counts = image.replicaCounts();
         int turn = Math.floorMod(seed, brokers.size());
         int best = turn;
         for (int offset = 1; offset < brokers.size(); offset++) {
             int candidate = (turn + offset) % brokers.size();
-            if (preferred.getOrDefault(brokers.get(candidate), 0) < preferred.getOrDefault(brokers.get(best), 0)) {
+            if (counts.preferredLeadersOf(brokers.get(candidate)) < counts.preferredLeadersOf(brokers.get(best))) {
                 best = candidate;
             }
         }

@@ -7,7 +7,7 @@
  * {@code EvenReplicaPlanner} for {@code partition reassign plan}. The controller's planner for healing and balancing is
  * in {@code io.lograft.broker.balance}.
  *
- * <p>Everything here is pure. This package uses {@code metadata.image}, {@code metadata.command} and
- * {@code io.lograft.model}.
+ * <p>Everything here is pure. This package uses {@code metadata.image}, {@code metadata.command},
+ * {@code metadata.setting} and {@code io.lograft.model}.
  */
 package io.lograft.metadata.placement;

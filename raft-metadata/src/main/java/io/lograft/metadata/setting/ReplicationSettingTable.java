@@ -2,6 +2,7 @@ package io.lograft.metadata.setting;
 
 import static io.lograft.metadata.setting.AllowedSettingValues.flag;
 import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
@@ -22,6 +23,12 @@ public final class ReplicationSettingTable {
             .described("With rack, a consumer that names its rack reads from an in-sync replica with that broker.rack."
                     + " With leader, this broker serves consumers only as a leader. In a Kafka file,"
                     + " replica.selector.class sets this key.");
+
+    public static final Setting<Integer> BROKER_PARTITIONS_MAX = ROWS.broker(
+                    "max.broker.partitions", ints(1, Integer.MAX_VALUE))
+            .changes(Setting.Change.AT_START_AND_ANNOUNCED)
+            .described("How many replicas this broker may have. Further ones go to other brokers, or are refused. The"
+                    + " default is one for each 20 KiB of heap.");
 
     public static final Setting<Duration> SESSION_TIMEOUT = ROWS.broker(
                     "broker.session.timeout.ms", millis(200, Integer.MAX_VALUE).adjustedTo(200, 600_000))

@@ -35,6 +35,7 @@ public final class MetadataInvariants {
     public void check(ClusterImage before, MetadataCommand command, ClusterImage after) {
         assertThat(after.nextProducerId()).isGreaterThanOrEqualTo(before.nextProducerId());
         after.brokers().values().forEach(broker -> checkBroker(before, broker));
+        checkCounts(after);
         Map<String, String> defaults = DurabilityDefaults.of(after);
         boolean hasSameBrokers = before.brokers().equals(after.brokers());
         for (TopicImage topic : after.topics()) {
@@ -52,6 +53,21 @@ public final class MetadataInvariants {
                 checkLeader(what, after, id, partition);
                 before.partition(id).ifPresent(former -> checkStep(what, command, after, topic, former, partition));
             }
+        }
+    }
+
+    private static void checkCounts(ClusterImage image) {
+        List<List<BrokerId>> all = image.hostedTopics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(PartitionImage::replicaIds)
+                .toList();
+        for (BrokerId broker : image.brokers().keySet()) {
+            assertThat(image.replicaCounts().of(broker))
+                    .isEqualTo(all.stream().filter(ids -> ids.contains(broker)).count());
+            assertThat(image.replicaCounts().preferredLeadersOf(broker))
+                    .isEqualTo(all.stream()
+                            .filter(ids -> ids.getFirst().equals(broker))
+                            .count());
         }
     }
 

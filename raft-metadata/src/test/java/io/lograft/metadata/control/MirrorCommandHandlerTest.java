@@ -83,8 +83,7 @@ class MirrorCommandHandlerTest {
         MetadataCommand.AddPartitions add = new MetadataCommand.AddPartitions("orders", 3, 0, 0);
 
         assertThat(submit(add).error()).isEqualTo(ErrorCode.TOPIC_READ_ONLY);
-        assertThat(MetadataCommandDispatcher.validateAddition(image, add).error())
-                .isEqualTo(ErrorCode.TOPIC_READ_ONLY);
+        assertThat(MetadataCommandDispatcher.validate(image, add).error()).isEqualTo(ErrorCode.TOPIC_READ_ONLY);
         accept(new MirrorChange.Grow(add));
         assertThat(image.topic(ORDERS).orElseThrow().partitions()).hasSize(3);
     }

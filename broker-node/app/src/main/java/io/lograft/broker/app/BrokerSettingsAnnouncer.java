@@ -7,10 +7,12 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.DurabilityDefaults;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -57,6 +59,9 @@ final class BrokerSettingsAnnouncer {
         wanted.put(
                 NetworkSettingTable.LISTENER_NAMES.key(),
                 String.join(",", config.network().kafka().names()));
+        wanted.put(
+                ReplicationSettingTable.BROKER_PARTITIONS_MAX.key(),
+                Integer.toString(config.operations().replicasMax()));
         topics = config.topics();
         if (!isControllerOnly) {
             roleKnown.complete(null);
@@ -92,7 +97,9 @@ final class BrokerSettingsAnnouncer {
         SortedSet<String> removed = new TreeSet<>();
         for (Setting<?> setting : ANNOUNCED) {
             String value = wanted.get(setting.key());
-            if (value.equals(stored.getOrDefault(setting.key(), ""))) {
+            if (value.equals(stored.getOrDefault(setting.key(), ""))
+                    || DynamicSettings.missingFeature(setting, image.metadataVersion())
+                            .isPresent()) {
                 continue;
             }
             if (value.isEmpty()) {

@@ -121,7 +121,7 @@ final class LoadRebalancePlanner {
                 layout.notes()
                         .add(
                                 "broker " + broker.id() + " has less than half of its share, but no replica can move"
-                                        + " there: they are pinned, have moved in the last hour, or do not fit its rack or its disks");
+                                        + " there: they are pinned, have moved in the last hour, or do not fit its rack, its disks or its heap");
             }
         }
     }

@@ -33,6 +33,10 @@ public record MoveBlockedReason(MoveReason need, BrokerId broker, Cause cause, l
                 true,
                 "no other broker has room on its disks",
                 "add a broker or a disk, free some space, or raise balance.disk.max.percent"),
+        REPLICA_LIMIT(
+                true,
+                "the other brokers have as many replicas as max.broker.partitions allows",
+                "add a broker, give the brokers more heap, or delete topics"),
         OPERATORS_MOVE(
                 true, "an operator's move is under way", "let it finish, or run lograft partition reassign cancel");
 

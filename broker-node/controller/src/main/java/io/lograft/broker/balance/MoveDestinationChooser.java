@@ -30,7 +30,7 @@ final class MoveDestinationChooser {
                         || layout.room(broker, partition, search.reason()).isPresent())
                 .toList();
         if (roomy.isEmpty()) {
-            return Optional.of(free.isEmpty() ? MoveBlockedReason.Cause.NO_BROKER : MoveBlockedReason.Cause.NO_ROOM);
+            return Optional.of(whyNone(free));
         }
         Comparator<PlannedBroker> bySuitability = bySuitability(layout, partition, search.from(), leaving);
         PlannedBroker best = Collections.min(roomy, bySuitability);
@@ -49,6 +49,15 @@ final class MoveDestinationChooser {
                 .orElseThrow();
         partition.replace(search.from(), to, disk, search.reason());
         return Optional.empty();
+    }
+
+    private static MoveBlockedReason.Cause whyNone(List<PlannedBroker> free) {
+        if (free.isEmpty()) {
+            return MoveBlockedReason.Cause.NO_BROKER;
+        }
+        return free.stream().anyMatch(PlannedBroker::isBelowReplicaLimit)
+                ? MoveBlockedReason.Cause.NO_ROOM
+                : MoveBlockedReason.Cause.REPLICA_LIMIT;
     }
 
     /** The source and reason of a move, and a filter for its destinations. */

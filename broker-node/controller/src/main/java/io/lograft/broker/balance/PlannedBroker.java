@@ -2,6 +2,7 @@ package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.placement.ReplicaLimit;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class PlannedBroker {
     private BrokerLoad replicas = BrokerLoad.NONE;
     private BrokerLoad leaderships = BrokerLoad.NONE;
     private int heldCount;
+    private int replicaRoom;
     private int arrivalCount;
     private long arrivingBytes;
     private double capacity = 1;
@@ -32,6 +34,7 @@ final class PlannedBroker {
     PlannedBroker(BrokerImage image, PlannerInput input) {
         this.image = image;
         this.rack = input.image().rack(image.id());
+        this.replicaRoom = ReplicaLimit.room(input.image(), image.id());
         this.report = input.memory().report(image.id());
         this.acceptsReplicas = image.acceptsNewReplicas() && !input.image().isControllerOnly(image.id());
         for (DirectoryId directory : image.directories().usable()) {
@@ -142,6 +145,16 @@ final class PlannedBroker {
 
     void hold() {
         heldCount++;
+    }
+
+    /** Returns true if its {@link ReplicaLimit} allows another replica, after those that this plan adds. */
+    boolean isBelowReplicaLimit() {
+        return replicaRoom > 0;
+    }
+
+    /** Counts a replica that this plan adds, or takes that back with -1. */
+    void planReplica(int times) {
+        replicaRoom -= times;
     }
 
     /** Counts a replica that is being copied to it, or takes that back with -1. */

@@ -184,10 +184,12 @@ final class PlannedPartition {
         replica(from).filter(replica -> replica.origin() == Origin.PLANNED).ifPresent(dropped -> {
             replicas.remove(dropped);
             dropped.disk().expect(-sizeBytes);
+            from.planReplica(-1);
         });
         if (replica(to).isEmpty()) {
             replicas.add(new Replica(to, disk, 0, false, Origin.PLANNED));
             disk.expect(sizeBytes);
+            to.planReplica(1);
         }
         target.set(target.indexOf(from), to);
         changed(why);

@@ -16,15 +16,20 @@ import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.Retirement;
+import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +66,24 @@ final class ClusterBalancerTest {
         cluster.register(4);
         cluster.run(2 * MINUTE);
         assertThat(cluster.takeMoves()).as("starts that keep failing").isNotEmpty();
+    }
+
+    @Test
+    void healingFillsNoBrokerBeyondItsLimitOfReplicas() {
+        SimulatedCluster cluster = new SimulatedCluster("---");
+        cluster.topic(12, 2, GB, 0);
+        for (int id = 1; id <= 2; id++) {
+            cluster.submit(new MetadataCommand.AlterSettings(
+                    SettingsOwner.broker(new BrokerId(id)),
+                    new TreeMap<>(Map.of("max.broker.partitions", "10")),
+                    new TreeSet<>(),
+                    false));
+        }
+        cluster.kill(3);
+        cluster.run(HOUR);
+
+        assertThat(cluster.takeMoves()).hasSize(4);
+        assertThat(cluster.status().toString()).contains("REPLICA_LIMIT");
     }
 
     @Test

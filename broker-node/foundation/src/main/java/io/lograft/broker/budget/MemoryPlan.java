@@ -33,6 +33,9 @@ public final class MemoryPlan {
 
     private static final int WATCHES_MIN = 10_000;
     private static final int HEAP_BYTES_PER_WATCH = 48 << 10;
+    /** Replicas may fill about half of the heap. A start needs more than they keep, and so do clients. */
+    private static final int HEAP_BYTES_PER_REPLICA = 20 << 10;
+
     private static final int HEAP_BYTES_PER_PRODUCER_STATE = 2 << 10;
 
     private static final MemoryPlan OF_THIS_PROCESS =
@@ -199,6 +202,11 @@ public final class MemoryPlan {
     /** Returns the default of {@code max.producer.states}. */
     public int producerStatesMax() {
         return Math.clamp(heapBytes / HEAP_BYTES_PER_PRODUCER_STATE, 1, Integer.MAX_VALUE);
+    }
+
+    /** Returns the default of {@code max.broker.partitions}. */
+    public int replicasMax() {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_REPLICA, 1, Integer.MAX_VALUE);
     }
 
     /** Returns the limit on metadata watches. One user's share has a watch for each connection that the heap allows. */

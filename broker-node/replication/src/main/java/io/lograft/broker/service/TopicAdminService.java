@@ -7,6 +7,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.ConfiguredTopicDefaults;
 import io.lograft.metadata.control.DeletedTopicNames;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.control.MirrorOwnership;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
@@ -253,8 +254,17 @@ public final class TopicAdminService {
         return refusal.or(() -> policies.refusal(image.get(), command))
                 .or(() -> conflicts.refusal(image.get(), command))
                 .or(() -> NewTopicReplicaGuard.refusal(image.get(), command))
+                .or(() -> excessOfAutomaticCreation(command))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> controller.submit(command));
+    }
+
+    /** A client that has merely asked for a topic does not wait for the quorum's refusal, and asks again and again. */
+    private Optional<MetadataCommandReply> excessOfAutomaticCreation(MetadataCommand command) {
+        return command instanceof MetadataCommand.CreateTopic create && create.isAutomatic()
+                ? Optional.of(MetadataCommandDispatcher.validate(image.get(), create))
+                        .filter(reply -> reply.error() == ErrorCode.POLICY_VIOLATION)
+                : Optional.empty();
     }
 
     /**

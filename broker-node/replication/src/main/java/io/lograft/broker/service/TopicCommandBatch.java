@@ -71,8 +71,8 @@ public final class TopicCommandBatch implements MetadataCommandSubmitter {
     /** Ends a batch of commands that add partitions: answers as if they were carried out, and changes nothing. */
     public void validateAdditions() {
         if (!refuseIfTooLarge()) {
-            changes.forEach(change ->
-                    change.reply().complete(MetadataCommandDispatcher.validateAddition(image, change.command())));
+            changes.forEach(
+                    change -> change.reply().complete(MetadataCommandDispatcher.validate(image, change.command())));
         }
     }
 

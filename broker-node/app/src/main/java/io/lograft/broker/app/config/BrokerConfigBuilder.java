@@ -138,6 +138,8 @@ final class BrokerConfigBuilder {
                 Stream.of(values.value(NetworkSettingTable.ROLES).split(" *, *"))
                         .allMatch(NetworkSettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
                 values.value(TopicSettingTable.DELETES_TOPICS),
+                values.optional(ReplicationSettingTable.BROKER_PARTITIONS_MAX)
+                        .orElse(heap.plan().replicasMax()),
                 values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_URL)
                         .map(urls -> new ExternalRegistryAddress(urls, registryFiles)));
     }

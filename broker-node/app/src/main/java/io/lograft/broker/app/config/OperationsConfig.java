@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param takesRemoteChanges true if the console accepts changes from other machines without authentication
  * @param isControllerOnly true if this node gets no replicas
  * @param deletesTopics false if no topic may be deleted
+ * @param replicasMax how many replicas this broker may be given
  */
 public record OperationsConfig(
         String rack,
@@ -24,4 +25,5 @@ public record OperationsConfig(
         boolean takesRemoteChanges,
         boolean isControllerOnly,
         boolean deletesTopics,
+        int replicasMax,
         Optional<ExternalRegistryAddress> schemaRegistry) {}

@@ -80,7 +80,7 @@ public final class AutoTopicCreator {
                 && inFlight.add(name)) {
             caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
             CompletableFuture<MetadataCommandReply> created = together.createAutomatically(name);
-            // A policy, a mirror, a deleted topic and a lack of brokers refuse before the batch is sent.
+            // A policy, a limit, a mirror, a deleted topic and a lack of brokers refuse before the batch is sent.
             if (created.state() == Future.State.SUCCESS
                     && REFUSALS.contains(created.resultNow().error())) {
                 inFlight.remove(name);
