@@ -1,11 +1,13 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.log.io.DeferredDirectoryDeleter;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,16 +22,18 @@ final class DeletedLogPurger {
     private final FileStore store;
     private final DeferredDirectoryDeleter deleted;
     private final Executor thread;
+    private final Consumer<IOException> directoryFailed;
     /** Whether a purge is queued. It will cover everything marked for deletion before it starts. */
     private final AtomicBoolean isWaiting = new AtomicBoolean();
 
     private volatile boolean isEnded;
     private CompletableFuture<Void> idle;
 
-    DeletedLogPurger(FileStore store, Executor thread) {
+    DeletedLogPurger(FileStore store, Executor thread, Consumer<IOException> directoryFailed) {
         this.store = store;
         this.deleted = new DeferredDirectoryDeleter(store);
         this.thread = thread;
+        this.directoryFailed = directoryFailed;
     }
 
     /** Schedules a purge, after a log has been marked for deletion. */
@@ -47,11 +51,15 @@ final class DeletedLogPurger {
                 LOG.info("{}: the files of {} replicas that were deleted are gone", store, count);
             }
         } catch (IOException failed) {
-            // No replica depends on these files. A broken disk will also fail its next flush.
-            LOG.error(
-                    "{}: cannot remove the files of deleted replicas; retrying at the next deletion or" + " start: {}",
-                    store,
-                    failed.toString());
+            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+                // The purge fsyncs the directory for new logs too, and Linux may report that failure only once.
+                directoryFailed.accept(failed);
+            } else {
+                LOG.error(
+                        "{}: cannot remove the files of deleted replicas; retrying at the next deletion or start: {}",
+                        store,
+                        failed.toString());
+            }
         }
     }
 

@@ -120,7 +120,10 @@ public final class DirectoryReplicaHost {
         Clock clock = setup.loops().loopFor(0).clock();
         storage = new DirectoryStorageThread(directory, setup.threads().workers("storage " + directory, 1));
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
-        purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
+        purger = new DeletedLogPurger(
+                directory.store(),
+                setup.threads().workers("purge", 1),
+                failed -> dependencies.failures().failed("deleted replicas", failed));
         logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
         checkpoints = new ReplicaCheckpointWriter(directory, storage::unlessClosed, dependencies, running);
         journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);

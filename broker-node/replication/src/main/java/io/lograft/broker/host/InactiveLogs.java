@@ -144,6 +144,8 @@ final class InactiveLogs {
             logs.keySet().forEach(this::abandonIfOpen);
             outcome = directory.folders().deletePartitions(logs);
         } catch (IOException failed) {
+            // Folders may be marked already, and a repeated deletion would not find them.
+            purger.begin();
             batch.forEach(each -> each.done().completeExceptionally(failed));
             return;
         }
