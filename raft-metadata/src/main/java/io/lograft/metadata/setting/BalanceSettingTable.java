@@ -41,7 +41,7 @@ public final class BalanceSettingTable {
             .byDefault(50_000_000)
             .changes(AT_RUN_TIME)
             .described("How fast this broker sends old records to replicas that catch up, and how fast it receives"
-                    + " them. New records do not count, nor do reassignments that an operator starts."
+                    + " them. New records do not count, nor do partitions that an operator moves by name."
                     + " The broker lowers both rates while its commits are slow.");
 
     private BalanceSettingTable() {}
