@@ -31,8 +31,9 @@
 #   make bench            Lograft beside Kafka in 50 minutes; writes the manual's tables and plots (bench/run --help says what can be set)
 #   make bench-production the same for TLS, groups at the tail, faulty disks, a restart and memory, in 45 minutes
 #   make bench-aims       the ratios to Kafka that the project aims for
-#   make bench-SUBJECT    one subject: clients compact console counts endurance failover healing join kafka keyed many mirror overload
-#                         queues restart start tables tiering transactions upserts validation (docs/reference/benchmarks.md says what they measure)
+#   make bench-wide       every feature beside Kafka or a baseline, in about an hour; writes the manual's table (CASES='^HTTP' chooses rows)
+#   make bench-clients    its rows for Python and Node.js; make bench-keyed has those for keyed records
+#   make bench-endurance  half an hour at full speed, with retention (MINUTES=30)
 #   make profile          where a warm broker's CPU time goes, with flame graphs (CASES='^keyed' chooses the cases)
 
 MVN := mvn -B -q -Dtests.all=true

@@ -1,4 +1,4 @@
-"""Prints this process's CPU time for a record that it reads in a group, in microseconds: read.py CLIENT ADDRESS TOPIC RECORDS
+"""Prints the seconds in which it reads so many records in a group: read.py CLIENT ADDRESS TOPIC RECORDS
 
 The time begins at the first record, and so leaves out joining the group.
 """
@@ -19,10 +19,10 @@ def with_lograft() -> float:
     with lograft.connect(address) as cluster:
         records = iter(cluster.subscribe(topic, group=group))
         next(records)
-        start = time.process_time()
+        start = time.monotonic()
         for record in itertools.islice(records, count - 1):
             assert record.value
-        return time.process_time() - start
+        return time.monotonic() - start
 
 
 async def with_asyncio() -> float:
@@ -31,27 +31,29 @@ async def with_asyncio() -> float:
     async with await lograft.aio.connect(address) as cluster:
         records = aiter(cluster.subscribe(topic, group=group))
         await anext(records)
-        start, left = time.process_time(), count - 1
+        start, left = time.monotonic(), count - 1
         async for record in records:
             assert record.value
             if not (left := left - 1):
                 break
-        return time.process_time() - start
+        return time.monotonic() - start
 
 
 def with_confluent() -> float:
     from confluent_kafka import Consumer
 
-    consumer = Consumer({"bootstrap.servers": address, "group.id": group, "auto.offset.reset": "earliest"})
+    settings = {"bootstrap.servers": address, "group.id": group, "auto.offset.reset": "earliest"}
+    # With its defaults, librdkafka rests for a second whenever its queue is full.
+    consumer = Consumer(settings | {"queued.min.messages": 2_000_000, "queued.max.messages.kbytes": 1_000_000})
     consumer.subscribe([topic])
     consumer.poll()
-    start = time.process_time()
+    start = time.monotonic()
     for _ in range(count - 1):
         assert consumer.poll().value()
-    seconds = time.process_time() - start
+    seconds = time.monotonic() - start
     consumer.close()
     return seconds
 
 
 READERS = {"lograft": with_lograft, "asyncio": lambda: asyncio.run(with_asyncio()), "confluent": with_confluent}
-print(f"{READERS[client]() / (count - 1) * 1e6:.1f}")
+print(READERS[client]())

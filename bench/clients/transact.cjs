@@ -1,4 +1,4 @@
-// Prints this process's CPU time for a transaction of one record, in microseconds: transact.cjs CLIENT ADDRESS TOPIC COUNT
+// Prints the seconds that so many transactions of one record take: transact.cjs CLIENT ADDRESS TOPIC COUNT
 
 const [client, address, topic] = process.argv.slice(2);
 const count = Number(process.argv[5]);
@@ -9,10 +9,9 @@ const transactionalId = `${topic}-${client}`;
 async function measure(transact) {
   // The first transaction also finds the coordinator.
   await transact();
-  const start = process.cpuUsage();
+  const start = performance.now();
   for (let i = 0; i < count; i++) await transact();
-  const { user, system } = process.cpuUsage(start);
-  console.log(((user + system) / count).toFixed(1));
+  console.log((performance.now() - start) / 1000);
 }
 
 async function withLograft() {
@@ -23,7 +22,7 @@ async function withLograft() {
 
 async function withKafkaJs() {
   const { Kafka, Partitioners, logLevel } = require("kafkajs");
-  const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({ brokers: address.split(","), logLevel: logLevel.NOTHING });
   const producer = kafka.producer({
     transactionalId,
     idempotent: true,

@@ -1,4 +1,4 @@
-"""Prints this process's CPU time for a transaction of one record, in microseconds: transact.py CLIENT ADDRESS TOPIC COUNT"""
+"""Prints the seconds that so many transactions of one record take: transact.py CLIENT ADDRESS TOPIC COUNT"""
 
 import sys
 import time
@@ -12,10 +12,10 @@ transactional_id = f"bench-{uuid.uuid4()}"
 
 def measure(transact: Callable[[], object]) -> float:
     transact()
-    start = time.process_time()
+    start = time.monotonic()
     for _ in range(count):
         transact()
-    return time.process_time() - start
+    return time.monotonic() - start
 
 
 def with_lograft() -> float:
@@ -40,4 +40,4 @@ def with_confluent() -> float:
 
 
 WRITERS = {"lograft": with_lograft, "confluent": with_confluent}
-print(f"{WRITERS[client]() / count * 1e6:.0f}")
+print(WRITERS[client]())

@@ -1,4 +1,4 @@
-// Prints this process's CPU time for a written record, in microseconds: write.cjs CLIENT ADDRESS TOPIC RECORDS
+// Prints the seconds in which it writes so many records: write.cjs CLIENT ADDRESS TOPIC RECORDS
 
 const [client, address, topic] = process.argv.slice(2);
 const count = Number(process.argv[5]);
@@ -7,10 +7,9 @@ const CHUNK = 1000;
 
 /** @param {() => Promise<void>} write */
 async function measure(write) {
-  const start = process.cpuUsage();
+  const start = performance.now();
   await write();
-  const { user, system } = process.cpuUsage(start);
-  console.log(((user + system) / count).toFixed(1));
+  console.log((performance.now() - start) / 1000);
 }
 
 function* messages(from = 0, to = count) {
@@ -30,7 +29,7 @@ async function withLograft() {
 // KafkaJS does not batch by itself, so it gets whole batches.
 async function withKafkaJs() {
   const { Kafka, Partitioners, logLevel } = require("kafkajs");
-  const kafka = new Kafka({ brokers: [address], logLevel: logLevel.ERROR });
+  const kafka = new Kafka({ brokers: address.split(","), logLevel: logLevel.ERROR });
   const producer = kafka.producer({
     idempotent: true,
     maxInFlightRequests: 1,

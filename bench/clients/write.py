@@ -1,4 +1,4 @@
-"""Prints this process's CPU time for a written record, in microseconds: write.py CLIENT ADDRESS TOPIC RECORDS"""
+"""Prints the seconds in which it writes so many records: write.py CLIENT ADDRESS TOPIC RECORDS"""
 
 import asyncio
 import sys
@@ -12,22 +12,22 @@ def with_lograft() -> float:
     import lograft
 
     with lograft.connect(address) as cluster:
-        start = time.process_time()
+        start = time.monotonic()
         for i in range(count):
             cluster.publish(topic, VALUE, key=str(i))
         cluster.flush()
-        return time.process_time() - start
+        return time.monotonic() - start
 
 
 async def with_asyncio() -> float:
     import lograft
 
     async with await lograft.aio.connect(address) as cluster:
-        start = time.process_time()
+        start = time.monotonic()
         for i in range(count):
             await cluster.send(topic, VALUE, key=str(i))
         await cluster.flush()
-        return time.process_time() - start
+        return time.monotonic() - start
 
 
 def with_confluent() -> float:
@@ -37,14 +37,14 @@ def with_confluent() -> float:
     settings = {"bootstrap.servers": address, "enable.idempotence": True, "queue.buffering.max.messages": count}
     # Only failures are reported, which is the cheapest way to learn of them.
     producer = Producer(settings | {"delivery.report.only.error": True, "on_delivery": lambda error, _: failures.append(error)})
-    start = time.process_time()
+    start = time.monotonic()
     for i in range(count):
         producer.produce(topic, VALUE, str(i))
     producer.flush()
     if failures:
         raise RuntimeError(failures[0])
-    return time.process_time() - start
+    return time.monotonic() - start
 
 
 WRITERS = {"lograft": with_lograft, "asyncio": lambda: asyncio.run(with_asyncio()), "confluent": with_confluent}
-print(f"{WRITERS[client]() / count * 1e6:.1f}")
+print(WRITERS[client]())

@@ -10,10 +10,12 @@ import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.report.BenchTableFormatter;
+import io.lograft.bench.report.WideTable;
 import io.lograft.bench.run.BenchCase;
 import io.lograft.bench.run.BenchCaseRunner;
 import io.lograft.bench.run.BenchOptions;
 import io.lograft.bench.run.BenchmarkedSystem;
+import io.lograft.bench.wide.WideRun;
 import io.lograft.client.Lograft;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +27,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
@@ -43,7 +46,7 @@ public final class BenchMain {
 
     /** The subjects whose cases are in the manual. Their trials are short, so a hang shows soon. */
     private static final List<String> PUBLISHED_SUBJECTS =
-            List.of(BenchCaseCatalog.DEFAULT, BenchCaseCatalog.PRODUCTION, BenchCaseCatalog.AIMS);
+            List.of(BenchCaseCatalog.DEFAULT, BenchCaseCatalog.PRODUCTION, BenchCaseCatalog.AIMS, WideRun.SUBJECT);
 
     private BenchMain() {}
 
@@ -73,14 +76,9 @@ public final class BenchMain {
 
     /** Runs the cases, and returns whether all succeeded. */
     private static boolean measure(String subject, BenchOptions options) throws Exception {
-        BenchCaseCatalog catalog = new BenchCaseCatalog(options);
         List<String> subjects = List.of(subject.split(",", -1));
-        // A case that two subjects have runs once.
-        Set<String> names = new HashSet<>();
-        List<BenchCase> cases = options.select(subjects.stream()
-                .flatMap(each -> catalog.of(each).stream())
-                .filter(each -> names.add(each.name()))
-                .toList());
+        Optional<WideRun> wide = WideRun.of(subjects, options);
+        List<BenchCase> selected = wide.map(WideRun::cases).orElseGet(() -> select(subjects, options));
         Path directory = Path.of(
                         options.text("BENCH_DIR", HOME.resolve("target/bench").toString()))
                 .toAbsolutePath();
@@ -89,6 +87,10 @@ public final class BenchMain {
         BenchEnvironment workbench = new BenchEnvironment(HOME, directory, name.replace(',', '+'));
         Runtime.getRuntime().addShutdownHook(new Thread(workbench::close));
         // A missing tool shows now, and not in the middle of the run.
+        List<BenchSample> leftOut = wide.isPresent() ? wide.get().findMissingPrograms(workbench) : List.of();
+        List<BenchCase> cases = selected.stream()
+                .filter(each -> leftOut.stream().noneMatch(row -> row.caseName().equals(each.name())))
+                .toList();
         if (!options.has("BASELINE")
                 && cases.stream()
                         .flatMap(each -> each.contenders().stream())
@@ -101,16 +103,17 @@ public final class BenchMain {
         Path path = directory.resolve(name + ".tsv");
         BenchResultFile results = new BenchResultFile(path);
         results.append(List.of(BenchSample.note(describe(workbench) + (options.isStandard() ? "" : UNFIT))));
+        results.append(leftOut);
         System.err.println("The results go to " + path);
 
         boolean isPublished = subjects.stream().allMatch(PUBLISHED_SUBJECTS::contains);
-        new BenchCaseRunner(
-                        workbench, options, results, Duration.ofMinutes(isPublished && options.isStandard() ? 3 : 30))
-                .run(cases);
+        Duration trialMax = Duration.ofMinutes(isPublished && options.isStandard() ? (wide.isPresent() ? 6 : 3) : 30);
+        new BenchCaseRunner(workbench, options, results, trialMax).run(cases);
 
         BenchResults all = new BenchResults(results.read());
-        String table = BenchTableFormatter.table(all, all.cases(""));
-        System.out.println(options.has("BASELINE") ? table.replace("Kafka |", "baseline |") : table);
+        String table = wide.isPresent() ? WideTable.of(all) : BenchTableFormatter.table(all, all.cases(""));
+        System.out.println(
+                options.has("BASELINE") ? table.replaceAll("Kafka( or baseline)? \\|", "baseline |") : table);
         if (subjects.contains(BenchCaseCatalog.DEFAULT) && options.isFullRun()) {
             System.out.println(BenchHeadlineMetric.table(all));
         }
@@ -118,9 +121,12 @@ public final class BenchMain {
             System.out.println(BenchAim.table(all));
         }
         if (isPublished && options.isFullRun() && !subjects.contains(BenchCaseCatalog.AIMS)) {
-            // A rate that no system has reached this time must not keep its earlier results.
-            BenchResults others = new BenchResults(new BenchResultFile(HOME.resolve(BenchDocsWriter.RESULTS)).read())
-                    .without(cases.stream().map(BenchCase::name).toList());
+            // A rate that no system has reached this time must not keep its earlier results, nor a row that is gone.
+            BenchResults stored = new BenchResults(new BenchResultFile(HOME.resolve(BenchDocsWriter.RESULTS)).read());
+            BenchResults others = stored.without(
+                    wide.isPresent()
+                            ? stored.cases(WideTable.PREFIX)
+                            : cases.stream().map(BenchCase::name).toList());
             BenchDocsWriter.write(HOME, others.updatedBy(all.samples()));
         } else if (isPublished && options.isStandard()) {
             System.err.println("To put these cases into the manual, run: bench/run report " + BenchDocsWriter.RESULTS
@@ -129,9 +135,19 @@ public final class BenchMain {
         for (String failed : all.failedCases()) {
             System.err.printf(
                     "error: a case has failed; the logs are in %s. To repeat it, run: CASES='^%s$' bench/run %s%n",
-                    workbench.logs(), failed, subject);
+                    workbench.logs(), failed.replace(WideTable.PREFIX, "").replace('\'', '.'), subject);
         }
         return all.failedCases().isEmpty();
+    }
+
+    private static List<BenchCase> select(List<String> subjects, BenchOptions options) {
+        BenchCaseCatalog catalog = new BenchCaseCatalog(options);
+        // A case that two subjects have runs once.
+        Set<String> names = new HashSet<>();
+        return options.select(subjects.stream()
+                .flatMap(each -> catalog.of(each).stream())
+                .filter(each -> names.add(each.name()))
+                .toList());
     }
 
     private static String describe(BenchEnvironment workbench) throws IOException {

@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Lists all benchmark cases by subject. {@code make bench-SUBJECT} runs those of one subject, and {@code make bench}
+ * Lists the benchmark cases by subject, except the rows of the wide table. {@code make bench-SUBJECT} runs those of one subject, and {@code make bench}
  * the default ones.
  */
 public record BenchCaseCatalog(BenchOptions options) {
@@ -28,7 +26,6 @@ public record BenchCaseCatalog(BenchOptions options) {
     /** The records a second at which the README compares latency. */
     private static final int HEADLINE_RATE = 25_000;
 
-    private static final BenchClusterSpec ONE = BenchClusterSpec.ONE;
     private static final BenchClusterSpec THREE = BenchClusterSpec.THREE;
     private static final BenchClusterSpec CLOUD = BenchClusterSpec.CLOUD;
     private static final BenchClusterSpec TLS = BenchClusterSpec.TLS;
@@ -39,106 +36,13 @@ public record BenchCaseCatalog(BenchOptions options) {
         subjects.put(PRODUCTION, this::production);
         subjects.put(AIMS, this::aims);
         subjects.put(
-                "kafka",
-                () -> bulk().stream().map(BenchCaseCatalog::withKafkaClient).toList());
-        subjects.put("keyed", this::keyed);
-        subjects.put(
-                "failover",
-                () -> options.words("EVENTS", BrokerFailureBenchmarks.EVENTS).stream()
-                        .map(BenchCaseCatalog::event)
-                        .toList());
-        subjects.put(
-                "healing",
-                () -> List.of(sdk("healing", BrokerFailureBenchmarks.HEALING, BrokerFailureBenchmarks::heal)
-                        .withoutWarmUp()));
-        subjects.put(
-                "counts",
-                () -> each(
-                        "PARTITIONS",
-                        "6 100",
-                        count -> sdk(
-                                "counts, " + count + " partitions",
-                                THREE,
-                                trial -> LatencyBenchmarks.counts(trial, count))));
-        subjects.put(
-                "overload",
-                () -> each(
-                        "CONNECTIONS",
-                        "6 60 300",
-                        count -> sdk(
-                                        "overload, " + count + " connections",
-                                        THREE,
-                                        trial -> ThroughputBenchmarks.overload(trial, count))
-                                .withoutWarmUp()));
-        subjects.put(
                 "endurance",
                 () -> List.of(
                         sdk("endurance, each minute", ThroughputBenchmarks.RETAINING, ThroughputBenchmarks::endure)
                                 .withRounds(options.number("MINUTES", 30))));
-        subjects.put(
-                "start",
-                () -> List.of(sdk("start", THREE, BrokerStartupBenchmarks::start)
-                        .withoutWarmUp()
-                        .withRounds(5)));
-        subjects.put(
-                "restart",
-                () -> List.of(sdk("restart", ONE, BrokerStartupBenchmarks::restart)
-                        .withoutWarmUp()
-                        .withRounds(5)));
-        subjects.put("many", () -> each("BROKERS", "1 3", BenchCaseCatalog::many));
-        subjects.put(
-                "join",
-                () -> List.of(BenchCase.of("a new group", THREE, FeatureBenchmarks::join)
-                        .withRounds(10)));
-        subjects.put("queues", () -> List.of(BenchCase.of("queue", THREE, FeatureBenchmarks::queue)));
-        subjects.put(
-                "transactions",
-                () -> each(
-                        "PARTITIONS",
-                        "1 10",
-                        count -> kafkaClient(
-                                "transactions, " + count + " partitions",
-                                THREE,
-                                trial -> FeatureBenchmarks.transactions(trial, count))));
-        subjects.put(
-                "mirror",
-                () -> List.of(sdk("mirror", ONE, FeatureBenchmarks::mirror).withoutWarmUp()));
-        subjects.put(
-                "tiering",
-                () -> List.of(
-                        sdk("tiering", ONE, TieredStorageBenchmark::compare).withoutWarmUp()));
-        subjects.put(
-                "tables",
-                () -> List.of(sdk("backfill of a table", ONE, IcebergTableBenchmark::backfill)
-                        .withoutWarmUp()
-                        .withRounds(1)));
-        subjects.put(
-                "upserts",
-                () -> Stream.of(1, 10)
-                        .map(millions -> sdk(
-                                        "upserts, " + millions + " million rows",
-                                        ONE,
-                                        trial -> IcebergUpsertBenchmark.commits(trial, millions * 1_000_000L))
-                                .withoutWarmUp())
-                        .toList());
-        subjects.put("validation", BenchCaseCatalog::validation);
-        subjects.put(
-                "console",
-                () -> List.of(sdk("console", THREE, ExternalToolBenchmarks::console)
-                        .withoutWarmUp()
-                        .withRounds(1)));
-        subjects.put(
-                "clients",
-                () -> List.of(sdk("Python and Node.js", ONE, ExternalToolBenchmarks::clients)
-                        .withoutWarmUp()));
-        subjects.put(
-                "compact",
-                () -> List.of(BenchCase.of("compaction", ONE, ExternalToolBenchmarks::compact)
-                        .only(BenchmarkedSystem.SDK)
-                        .withoutWarmUp()));
         if (!subjects.containsKey(subject)) {
-            throw new IllegalArgumentException(
-                    "there is no subject " + subject + "; there are " + String.join(", ", subjects.keySet()));
+            throw new IllegalArgumentException("there is no subject " + subject + "; there are wide, clients, keyed, "
+                    + String.join(", ", subjects.keySet()));
         }
         return subjects.get(subject).get();
     }
@@ -293,53 +197,15 @@ public record BenchCaseCatalog(BenchOptions options) {
                 String.format(Locale.ROOT, "rate %,d/s", rate), THREE, trial -> LatencyBenchmarks.atRate(trial, rate));
     }
 
-    private List<BenchCase> keyed() {
-        int rate = options.number("RATE", 5_000);
-        return options.words("DISKS", "local cloud").stream()
-                .flatMap(disk -> each("PARTITIONS", "1 100 1000", count -> switch (disk) {
-                            case "local" -> keyed("keyed", THREE, rate, count);
-                            case "cloud" -> keyed("cloud", CLOUD, rate, count);
-                            default ->
-                                throw new IllegalArgumentException("DISKS may have local and cloud, not " + disk);
-                        })
-                        .stream())
-                .toList();
-    }
-
     private static BenchCase keyed(String prefix, BenchClusterSpec shape, int rate, int partitions) {
         String name = String.format(Locale.ROOT, "%s %,d/s, %,d partitions", prefix, rate, partitions);
-        return BenchCase.of(name, shape, trial -> LatencyBenchmarks.keyed(trial, rate, partitions));
+        return BenchCase.of(name, shape, trial -> LatencyBenchmarks.keyed(trial, rate, partitions, 6));
     }
 
     private static BenchCase event(String name) {
         return BenchCase.of(name, THREE, BrokerFailureBenchmarks.event(name))
                 .warmedBy(atRate(HEADLINE_RATE).load())
                 .unsteady();
-    }
-
-    private static BenchCase many(int brokers) {
-        BenchClusterSpec shape = new BenchClusterSpec(
-                brokers, BenchClusterSpec.Hardware.LOCAL, BenchClusterSpec.Security.PLAINTEXT, Map.of());
-        return kafkaClient("many partitions, " + brokers + " brokers", shape, BrokerStartupBenchmarks::many)
-                .withoutWarmUp()
-                .withRounds(1);
-    }
-
-    private static List<BenchCase> validation() {
-        Stream<BenchCase> avro = Stream.of("none", "id", "payload")
-                .map(mode -> sdk("Avro, " + mode, ONE, trial -> SchemaValidationBenchmarks.avro(trial, mode)));
-        Stream<BenchCase> protobuf = Stream.of(8, 1_000)
-                .map(topics -> sdk(
-                                "Protobuf, " + topics + " topics",
-                                ONE,
-                                trial -> SchemaValidationBenchmarks.protobuf(trial, topics))
-                        .withoutWarmUp()
-                        .withRounds(1));
-        return Stream.concat(avro, protobuf).toList();
-    }
-
-    private List<BenchCase> each(String variable, String otherwise, Function<Integer, BenchCase> caseOf) {
-        return options.numbers(variable, otherwise).stream().map(caseOf).toList();
     }
 
     private static BenchCase sdk(String name, BenchClusterSpec shape, BenchCase.Steps steps) {

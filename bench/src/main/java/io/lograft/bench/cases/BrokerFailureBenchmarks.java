@@ -1,35 +1,20 @@
 package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchCluster;
-import io.lograft.bench.cluster.BenchClusterSpec;
-import io.lograft.bench.cluster.BenchWait;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
-import io.lograft.bench.load.MaxThroughputLoad;
-import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchCase;
-import io.lograft.bench.run.BenchOptions;
 import io.lograft.bench.run.BenchTrial;
-import io.lograft.client.Lograft;
-import io.lograft.client.TopicDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The benchmark cases in which a broker fails under a steady load. Each fails if a record is lost. */
-final class BrokerFailureBenchmarks {
-    static final String EVENTS = "kill-leader kill-controller pause-leader stop-leader stop-controller rolling-restart";
-    static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-    static final BenchClusterSpec HEALING = new BenchClusterSpec(
-            4,
-            BenchClusterSpec.Hardware.LOCAL,
-            BenchClusterSpec.Security.PLAINTEXT,
-            Map.of("balance.dead.after.ms", "5000", "balance.disk.max.percent", "100"));
+public final class BrokerFailureBenchmarks {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private static final FixedRateLoad.Workload WORKLOAD =
             new FixedRateLoad.Workload(1_000, BenchPayload.SMALL, BenchClientAdapter.Batching.DEFAULT);
@@ -41,13 +26,13 @@ final class BrokerFailureBenchmarks {
 
     private BrokerFailureBenchmarks() {}
 
-    static BenchCase.Steps event(String name) {
+    public static BenchCase.Steps event(String name) {
         Fault fault = switch (name) {
             case "kill-leader", "kill-controller" -> BenchCluster::kill;
             case "stop-leader", "stop-controller" -> BenchCluster::stop;
             case "pause-leader" -> (brokers, victim) -> brokers.signal(victim, "STOP");
             case "rolling-restart" -> (brokers, victim) -> restartAll(brokers);
-            default -> throw new IllegalArgumentException("EVENTS may have " + EVENTS + ", not " + name);
+            default -> throw new IllegalArgumentException("there is no event " + name);
         };
         return trial -> {
             BenchCluster brokers = trial.brokers();
@@ -113,75 +98,8 @@ final class BrokerFailureBenchmarks {
         brokers.repair();
     }
 
-    /** The time from the kill to the first move is not measured, because that is a failover. */
-    static void heal(BenchTrial trial) throws Exception {
-        BenchOptions options = trial.options();
-        BenchCluster brokers = trial.brokers();
-        int victim = brokers.ids().getLast();
-        // Each broker has three of four partitions.
-        String old = trial.newTopic(12, Map.of());
-        MaxThroughputLoad.fill(
-                trial.driver(), old, BenchPayload.KIB, options.scaled(options.number("COPY_MB", 600) * 1000L * 4 / 3));
-        trial.workbench()
-                .run(
-                        "find",
-                        brokers.directory().toString(),
-                        "-name",
-                        "*.log",
-                        "-size",
-                        "+1M",
-                        "-exec",
-                        "dd",
-                        "if={}",
-                        "iflag=nocache",
-                        "count=0",
-                        "status=none",
-                        ";");
-        String topic = trial.newTopic(12, Map.of());
-        FixedRateLoad load = LatencyBenchmarks.start(
-                trial,
-                topic,
-                new FixedRateLoad.Workload(
-                        options.number("RATE", 5_000), BenchPayload.SMALL, BenchClientAdapter.Batching.NO_LINGER));
-        Thread.sleep(options.time(options.number("LEAD", 20)));
-        FixedRateLoad.Latencies before =
-                measureWithoutLoss(load, () -> Thread.sleep(options.time(options.number("WINDOW", 10))));
-
-        Lograft cluster = ((SdkLoadDriver) trial.driver()).cluster();
-        Supplier<Stream<TopicDescription.Partition>> partitions =
-                () -> cluster.admin().describeTopics(List.of(old, topic)).stream()
-                        .flatMap(each -> each.partitions().stream());
-        long held = partitions
-                .get()
-                .filter(each -> each.replicas().contains(victim))
-                .count();
-        brokers.kill(victim);
-        BenchWait.await(
-                "a move begins",
-                () -> partitions
-                                .get()
-                                .filter(each -> each.replicas().contains(victim)
-                                        && each.reassignment().isEmpty())
-                                .count()
-                        < held);
-        FixedRateLoad.Latencies during = measureWithoutLoss(
-                load,
-                () -> trial.time(
-                        "healing",
-                        () -> BenchWait.await(
-                                "every partition is whole",
-                                () -> partitions
-                                        .get()
-                                        .allMatch(each -> !each.replicas().contains(victim)
-                                                && each.isr().size() == 3))));
-        trial.figure("p50 before the kill, ms", before.p50Ms());
-        trial.figure("p99 before the kill, ms", before.p99Ms());
-        trial.figure("p50 during healing, ms", during.p50Ms());
-        trial.figure("p99 during healing, ms", during.p99Ms());
-        trial.discardBrokers();
-    }
-
-    private static FixedRateLoad.Latencies measureWithoutLoss(FixedRateLoad load, FixedRateLoad.Phase phase)
+    /** Measures the latencies during a phase, and fails unless all its records arrive. */
+    public static FixedRateLoad.Latencies measureWithoutLoss(FixedRateLoad load, FixedRateLoad.Phase phase)
             throws Exception {
         FixedRateLoad.Latencies latencies = load.measure(phase, READ_TIMEOUT);
         if (latencies.missing() > 0) {

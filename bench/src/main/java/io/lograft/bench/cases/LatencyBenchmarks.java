@@ -2,19 +2,16 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchProcessUsage;
-import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchTrial;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The benchmark cases that measure latency at a fixed produce rate on a healthy cluster. */
-final class LatencyBenchmarks {
+public final class LatencyBenchmarks {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private LatencyBenchmarks() {}
@@ -30,13 +27,13 @@ final class LatencyBenchmarks {
                 3);
     }
 
-    static void keyed(BenchTrial trial, int rate, int partitions) throws Exception {
+    public static void keyed(BenchTrial trial, int rate, int partitions, int seconds) throws Exception {
         String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
         FixedRateLoad load = start(
                 trial,
                 topic,
                 new FixedRateLoad.Workload(rate, BenchPayload.SMALL, BenchClientAdapter.Batching.DEFAULT));
-        steady(trial, load, trial.options().number("WINDOW", 6));
+        steady(trial, load, trial.options().number("WINDOW", seconds));
     }
 
     /** Restarts the brokers in turn, and measures their first minute of work, with the load of the lowest rate. */
@@ -54,34 +51,9 @@ final class LatencyBenchmarks {
         trial.figure("brokers' JIT compilers, µs a record", compilerMicros / (double) load.dueCount());
     }
 
-    /**
-     * Counts context switches, I/O calls and fsyncs for each batch. Counts vary much less than times, so they show what
-     * a design change gains.
-     */
-    static void counts(BenchTrial trial, int partitions) throws Exception {
-        String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
-        int rate = trial.options().number("RATE", 2_000);
-        FixedRateLoad load = start(
-                trial,
-                topic,
-                new FixedRateLoad.Workload(rate, BenchPayload.KIB, BenchClientAdapter.Batching.NO_LINGER));
-        double batchesBefore = trial.lograft().metric("lograft_commit_seconds_count");
-        Map<String, Double> before = counters(trial.lograft());
-        steady(trial, load, trial.options().number("WINDOW", 8));
-        Map<String, Double> after = counters(trial.lograft());
-        double batches = trial.lograft().metric("lograft_commit_seconds_count") - batchesBefore;
-        after.forEach((name, count) -> trial.figure(name + " a batch", (count - before.get(name)) / batches));
-    }
-
-    private static Map<String, Double> counters(LograftBenchCluster brokers) throws IOException {
-        return new TreeMap<>(Map.of(
-                "context switches", (double) BenchProcessUsage.contextSwitches(brokers.pids()),
-                "read and write calls", (double) BenchProcessUsage.transfers(brokers.pids()),
-                "fsyncs", brokers.metric("lograft_flush_seconds_count")));
-    }
-
     /** Returns when the clients have had time to connect to all brokers. */
-    static FixedRateLoad start(BenchTrial trial, String topic, FixedRateLoad.Workload workload) throws Exception {
+    public static FixedRateLoad start(BenchTrial trial, String topic, FixedRateLoad.Workload workload)
+            throws Exception {
         FixedRateLoad load = trial.closeAtEnd(new FixedRateLoad(trial.driver(), topic, workload));
         Thread.sleep(trial.options().time(1));
         return load;

@@ -5,15 +5,10 @@ import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
-import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.TailReadingLoad;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchTrial;
-import io.lograft.client.Lograft;
-import io.lograft.client.Producer;
-import io.lograft.client.ProducerOptions;
-import io.lograft.client.ProducerRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -163,45 +158,5 @@ final class ThroughputBenchmarks {
         trial.figure(
                 "disk of all brokers, MiB",
                 BenchEnvironment.sizeMib(trial.brokers().directory()));
-    }
-
-    /** Measures a light probe's latency while many connections each keep 2 MiB in flight. */
-    static void overload(BenchTrial trial, int connections) throws Exception {
-        String topic = trial.newTopic(PARTITIONS, Map.of());
-        List<Producer> producers = new ArrayList<>();
-        while (producers.size() < connections) {
-            Lograft cluster = trial.closeAtEnd(trial.sdk()).cluster();
-            producers.add(cluster.producer(
-                    ProducerOptions.builder().bufferBytes(2 << 20).build()));
-        }
-        FixedRateLoad probe = LatencyBenchmarks.start(
-                trial,
-                trial.newTopic(PARTITIONS, Map.of()),
-                new FixedRateLoad.Workload(20, BenchPayload.SMALL, BenchClientAdapter.Batching.NO_LINGER));
-        Duration time = trial.options().time(trial.options().number("LOAD_S", 15));
-        FixedRateLoad.Latencies latencies = probe.measure(
-                () -> trial.meter(() -> flood(producers, topic, time)), BrokerFailureBenchmarks.READ_TIMEOUT);
-        trial.figure("the probe's p50, ms", latencies.p50Ms());
-        trial.figure("the probe's maximum, ms", latencies.maxMs());
-        trial.figure("failed records", (double)
-                producers.stream().mapToLong(each -> each.stats().failed()).sum());
-        trial.figure(
-                "peak memory of a broker, MiB",
-                BenchProcessUsage.memoryMib(trial.brokers().pids(), "VmHWM"));
-        trial.time("all replicas are in sync afterwards", trial.brokers().topics()::awaitInSync);
-    }
-
-    private static long flood(List<Producer> producers, String topic, Duration time) throws Exception {
-        long endNs = System.nanoTime() + time.toNanos();
-        MaxThroughputLoad.runInParallel(producers.stream()
-                .<Callable<Void>>map(producer -> () -> {
-                    for (long number = 0; System.nanoTime() - endNs < 0; number++) {
-                        producer.send(ProducerRecord.of(topic, BenchPayload.KIB.value(number)));
-                    }
-                    producer.flush();
-                    return null;
-                })
-                .toList());
-        return producers.stream().mapToLong(each -> each.stats().acknowledged()).sum();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public abstract class BenchCluster implements Closeable {
     static final String HOST = "127.0.0.1";
     private static final Duration LINK_DELAY = Duration.ofMillis(1);
+    private static final Pattern PARTITION_SUFFIX = Pattern.compile("-\\d+(\\..*-delete)?$");
 
     final BenchEnvironment workbench;
     final BenchClusterSpec shape;
@@ -32,7 +34,9 @@ public abstract class BenchCluster implements Closeable {
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
     private final List<DelayingTcpProxy> relays = new ArrayList<>();
+    private final Set<String> fixtures = ConcurrentHashMap.newKeySet();
     private BenchTopicAdmin topics;
+    private long launchNs;
 
     /** A fault of a broker's simulated cloud volume. It lasts while a file exists, whose name is in the variable. */
     public enum DiskFault {
@@ -65,6 +69,12 @@ public abstract class BenchCluster implements Closeable {
     /** Returns the topic settings that choose one of Lograft's flush modes. Kafka keeps its default. */
     public abstract Map<String, String> flushModeSettings(String mode);
 
+    /** Returns the command of a script such as {@code kafka-topics.sh}, for which Kafka runs this class of its tools. */
+    public abstract List<String> script(String name, String kafkaClass);
+
+    /** Returns the addresses at which Kafka's clients sign in with a password. */
+    public abstract String saslAddresses() throws IOException;
+
     /** Starts all brokers, and returns when they serve. */
     public final void start() throws Exception {
         if (hasTls()) {
@@ -74,7 +84,18 @@ public abstract class BenchCluster implements Closeable {
             configure(id);
         }
         topics = new BenchTopicAdmin(kafkaClientSettings(), shape);
+        launchNs = System.nanoTime();
         repair();
+    }
+
+    /** The time since the brokers were first launched, which was after their files had been prepared. */
+    public final Duration age() {
+        return Duration.ofNanos(System.nanoTime() - launchNs);
+    }
+
+    /** Returns true only for the first call with this name. Its caller then creates what later cases share. */
+    public final boolean claimFixture(String name) {
+        return fixtures.add(name);
     }
 
     /** Both systems get their certificates from Lograft's command, so their keys are of the same kind. */
@@ -140,18 +161,17 @@ public abstract class BenchCluster implements Closeable {
     /** Waits until the running brokers have removed the folders of these deleted topics, which may hold gigabytes. */
     public final void awaitDeletionOf(Set<String> deleted) throws Exception {
         for (int id : ids()) {
-            for (String topic : deleted) {
-                BenchWait.await(
-                        "broker " + id + " has removed the files of " + topic,
-                        () -> !processes.get(id).isAlive() || !hasFolderOf(id, topic));
-            }
+            BenchWait.await(
+                    "broker " + id + " has removed the files of the deleted topics",
+                    () -> !processes.get(id).isAlive() || !hasFolderOf(id, deleted));
         }
     }
 
     /** Both systems rename a partition's folder to end in {@code -delete} before they remove it. */
-    private boolean hasFolderOf(int id, String topic) throws IOException {
+    private boolean hasFolderOf(int id, Set<String> deleted) throws IOException {
         try (Stream<Path> folders = Files.list(logDirectory(id))) {
-            return folders.anyMatch(folder -> folder.getFileName().toString().matches(topic + "-\\d+(\\..*-delete)?"));
+            return folders.anyMatch(folder -> deleted.contains(
+                    PARTITION_SUFFIX.matcher(folder.getFileName().toString()).replaceFirst("")));
         }
     }
 
@@ -246,7 +266,7 @@ public abstract class BenchCluster implements Closeable {
     }
 
     final boolean hasTls() {
-        return shape.security() == BenchClusterSpec.Security.TLS;
+        return shape.security() != BenchClusterSpec.Security.PLAINTEXT;
     }
 
     /** The directory with the CA's certificate, and with the certificate of the user that all clients are. */
@@ -267,7 +287,7 @@ public abstract class BenchCluster implements Closeable {
     }
 
     @Override
-    public final void close() throws IOException {
+    public void close() throws IOException {
         if (topics != null) {
             topics.close();
         }

@@ -45,6 +45,11 @@ public final class BenchEnvironment implements AutoCloseable {
         return logs;
     }
 
+    /** The path of a file or directory that cases may create, and that is deleted at the end of the run. */
+    public Path scratch(String name) {
+        return data.resolve(name);
+    }
+
     public synchronized Path newDirectory(String prefix) throws IOException {
         checkOpen();
         return Files.createTempDirectory(data, prefix + "-");
@@ -93,6 +98,26 @@ public final class BenchEnvironment implements AutoCloseable {
             run("cc", "-O2", "-shared", "-fPIC", "-o", library.toString(), source("bench/slow-disk.c"), "-ldl");
         }
         return library;
+    }
+
+    /** Writes the files of a directory to the disk, and drops its large segments from the page cache. */
+    public void evictSegments(Path from) throws IOException, InterruptedException {
+        run("sync", "-f", from.toString());
+        run(
+                "find",
+                from.toString(),
+                "-ignore_readdir_race",
+                "-name",
+                "*.log",
+                "-size",
+                "+1M",
+                "-exec",
+                "dd",
+                "if={}",
+                "iflag=nocache",
+                "count=0",
+                "status=none",
+                ";");
     }
 
     public String kafkaVersion() throws IOException {

@@ -7,11 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
- * The CPU time of a set of processes, read from {@code /proc} for benchmarks. Static methods read their memory and I/O
- * counters.
+ * The CPU time of a set of processes, read from {@code /proc} for benchmarks. Static methods read their memory and
+ * context switches.
  *
  * @param workMicros the CPU time without that of the JIT compilers
  */
@@ -20,16 +19,15 @@ public record BenchProcessUsage(long workMicros, long compilerMicros) {
 
     private static final long MICROS_PER_TICK = 10_000;
     private static final int OWN_TIME_FIELD = 11;
-    private static final int CHILDREN_TIME_FIELD = 13;
 
     public static BenchProcessUsage of(List<Long> pids) throws IOException {
         long all = 0;
         long compilers = 0;
         for (long pid : pids) {
-            all += micros(Files.readString(proc(pid, "stat")), OWN_TIME_FIELD);
+            all += micros(Files.readString(proc(pid, "stat")));
             compilers += threadFiles(pid, "stat").stream()
                     .filter(stat -> stat.contains("CompilerThre"))
-                    .mapToLong(stat -> micros(stat, OWN_TIME_FIELD))
+                    .mapToLong(stat -> micros(stat))
                     .sum();
         }
         return new BenchProcessUsage(all - compilers, compilers);
@@ -53,11 +51,6 @@ public record BenchProcessUsage(long workMicros, long compilerMicros) {
         return compilerMicros / (double) Math.max(1, compilerMicros + workMicros);
     }
 
-    /** The CPU time of all commands that this program has run to their end. */
-    public static long endedCommandsMicros() throws IOException {
-        return micros(Files.readString(proc(ProcessHandle.current().pid(), "stat")), CHILDREN_TIME_FIELD);
-    }
-
     /** The greatest resident memory among the processes: {@code VmRSS} is the present one, {@code VmHWM} the peak. */
     public static double memoryMib(List<Long> pids, String field) throws IOException {
         long kib = 0;
@@ -73,21 +66,6 @@ public record BenchProcessUsage(long workMicros, long compilerMicros) {
             count += sum(String.join("\n", threadFiles(pid, "status")), "ctxt_switches");
         }
         return count;
-    }
-
-    /** The system calls that read or write. */
-    public static long transfers(List<Long> pids) throws IOException {
-        long count = 0;
-        for (long pid : pids) {
-            count += sum(Files.readString(proc(pid, "io")), "sysc");
-        }
-        return count;
-    }
-
-    public static long openFiles(long pid) throws IOException {
-        try (Stream<Path> files = Files.list(proc(pid, "fd"))) {
-            return files.count();
-        }
     }
 
     private static long sum(String text, String field) {
@@ -111,10 +89,10 @@ public record BenchProcessUsage(long workMicros, long compilerMicros) {
         return texts;
     }
 
-    /** The user time is in the given field after the name, and the system time in the next. */
-    private static long micros(String stat, int field) {
+    /** The user time is followed by the system time. Fields are counted from the end of the name. */
+    private static long micros(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[field]) + Long.parseLong(fields[field + 1])) * MICROS_PER_TICK;
+        return (Long.parseLong(fields[OWN_TIME_FIELD]) + Long.parseLong(fields[OWN_TIME_FIELD + 1])) * MICROS_PER_TICK;
     }
 
     private static Path proc(long pid, String name) {

@@ -2,12 +2,14 @@ package io.lograft.bench.cluster;
 
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -22,6 +24,7 @@ public final class BenchTopicAdmin implements Closeable {
     private final Admin admin;
     private final BenchClusterSpec shape;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private final Set<String> kept = ConcurrentHashMap.newKeySet();
 
     BenchTopicAdmin(Map<String, Object> connection, BenchClusterSpec shape) {
         Map<String, Object> settings = new HashMap<>(connection);
@@ -34,19 +37,32 @@ public final class BenchTopicAdmin implements Closeable {
         return admin;
     }
 
+    /** The topics that are deleted after a case. */
     public Set<String> names() {
-        return Set.copyOf(names);
+        return names.stream().filter(name -> !kept.contains(name)).collect(Collectors.toSet());
+    }
+
+    /** Keeps these topics for later cases, as long as the cluster runs. */
+    public void keep(List<String> topics) {
+        kept.addAll(topics);
     }
 
     /** Creates a topic, and waits until each partition's leader responds. */
     public void create(String name, int partitions, Map<String, String> settings) throws Exception {
+        create(List.of(name), partitions, settings);
+    }
+
+    /** Creates topics in one request, and waits until each partition's leader responds. */
+    public void create(List<String> topics, int partitions, Map<String, String> settings) throws Exception {
         Map<String, String> all = new HashMap<>(settings);
         all.put("min.insync.replicas", String.valueOf(Math.min(2, shape.replicas())));
-        admin.createTopics(List.of(new NewTopic(name, partitions, shape.replicas()).configs(all)))
+        admin.createTopics(topics.stream()
+                        .map(name -> new NewTopic(name, partitions, shape.replicas()).configs(all))
+                        .toList())
                 .all()
                 .get();
-        names.add(name);
-        BenchWait.await("topic " + name + " has leaders", () -> recordCount(name) >= 0);
+        names.addAll(topics);
+        BenchWait.await("the new topics have leaders", () -> recordCount(topics) >= 0);
     }
 
     public void delete(Set<String> topics) throws Exception {
@@ -64,9 +80,16 @@ public final class BenchTopicAdmin implements Closeable {
 
     /** The sum of the end offsets. */
     public long recordCount(String topic) throws Exception {
-        Map<TopicPartition, OffsetSpec> ends = partitions(topic).stream()
-                .collect(Collectors.toMap(
-                        each -> new TopicPartition(topic, each.partition()), each -> OffsetSpec.latest()));
+        return recordCount(List.of(topic));
+    }
+
+    private long recordCount(Collection<String> topics) throws Exception {
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        admin.describeTopics(topics)
+                .allTopicNames()
+                .get()
+                .forEach((name, topic) -> topic.partitions()
+                        .forEach(each -> ends.put(new TopicPartition(name, each.partition()), OffsetSpec.latest())));
         return admin.listOffsets(ends).all().get().values().stream()
                 .mapToLong(end -> end.offset())
                 .sum();
@@ -82,12 +105,16 @@ public final class BenchTopicAdmin implements Closeable {
         BenchWait.await(
                 "all brokers are registered",
                 () -> admin.describeCluster().nodes().get().size() == shape.brokers());
-        for (String topic : names) {
-            BenchWait.await(
-                    "topic " + topic + " is in sync",
-                    () -> partitions(topic).stream().allMatch(each -> each.isr().size() >= shape.replicas())
-                            && recordCount(topic) >= 0);
-        }
+        BenchWait.await(
+                "all topics are in sync",
+                () -> allPartitions().allMatch(each -> each.isr().size() >= shape.replicas())
+                        && recordCount(names) >= 0);
+    }
+
+    /** The partitions of all topics that were created here. */
+    public Stream<TopicPartitionInfo> allPartitions() throws Exception {
+        return admin.describeTopics(names).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream());
     }
 
     @Override

@@ -15,6 +15,15 @@ import java.util.stream.Stream;
 public final class KafkaBenchCluster extends BenchCluster {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
+    /** Each certificate is that of a super user. */
+    private static final List<String> USERS = List.of(
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "ssl.principal.mapping.rules=RULE:^.*$/admin/",
+            "super.users=User:admin",
+            "sasl.enabled.mechanisms=SCRAM-SHA-512",
+            "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config="
+                    + "org.apache.kafka.common.security.scram.ScramLoginModule required;");
+
     private final Path kafkaHome;
 
     public KafkaBenchCluster(BenchEnvironment workbench, BenchClusterSpec shape)
@@ -27,15 +36,17 @@ public final class KafkaBenchCluster extends BenchCluster {
     void configure(int id) throws IOException, InterruptedException {
         int inSyncMin = Math.min(2, shape.replicas());
         String protocol = hasTls() ? "SSL" : "PLAINTEXT";
+        boolean hasUsers = shape.security() == BenchClusterSpec.Security.TLS_AND_USERS;
+        String sasl = hasUsers ? ",SASL_SSL://" + bound("sasl", id) : "";
         List<String> lines = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=" + id,
                 "controller.quorum.voters=" + voters(),
                 "controller.listener.names=CONTROLLER",
-                "listener.security.protocol.map=%1$s:%1$s,CONTROLLER:%1$s".formatted(protocol),
+                "listener.security.protocol.map=%1$s:%1$s,CONTROLLER:%1$s,SASL_SSL:SASL_SSL".formatted(protocol),
                 "inter.broker.listener.name=" + protocol,
-                "listeners=" + protocol + "://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id),
-                "advertised.listeners=" + protocol + "://" + advertised("kafka", id),
+                "listeners=" + protocol + "://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id) + sasl,
+                "advertised.listeners=" + protocol + "://" + advertised("kafka", id) + sasl,
                 "log.dirs=" + logDirectory(id),
                 "offsets.topic.replication.factor=" + shape.replicas(),
                 "transaction.state.log.replication.factor=" + shape.replicas(),
@@ -48,6 +59,10 @@ public final class KafkaBenchCluster extends BenchCluster {
         if (hasTls()) {
             lines.addAll(writeKeyStore(certificateFiles(id)));
         }
+        if (hasUsers) {
+            lines.addAll(USERS);
+        }
+        shape.settings().forEach((name, value) -> lines.add(name + "=" + value));
         Files.write(settingsFile(id), lines);
         workbench.run(java(
                         "-XX:TieredStopAtLevel=1",
@@ -89,6 +104,16 @@ public final class KafkaBenchCluster extends BenchCluster {
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "kafka.Kafka",
                 settingsFile(id).toString());
+    }
+
+    @Override
+    public List<String> script(String name, String kafkaClass) {
+        return java("-Xmx512m", "-XX:+UseG1GC", "-Dpeer.log=OFF", "org.apache.kafka.tools." + kafkaClass);
+    }
+
+    @Override
+    public String saslAddresses() throws IOException {
+        return addresses("sasl");
     }
 
     @Override

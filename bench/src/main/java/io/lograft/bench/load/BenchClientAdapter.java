@@ -33,8 +33,12 @@ public interface BenchClientAdapter extends Closeable {
         void send(byte[] key, byte[] value, Consumer<Throwable> done);
 
         default void sendAndWait(byte[] value) throws InterruptedException, ExecutionException {
+            sendAndWait(null, value);
+        }
+
+        default void sendAndWait(byte[] key, byte[] value) throws InterruptedException, ExecutionException {
             CompletableFuture<Throwable> outcome = new CompletableFuture<>();
-            send(null, value, outcome::complete);
+            send(key, value, outcome::complete);
             if (outcome.get() != null) {
                 throw new ExecutionException(outcome.get());
             }
@@ -57,9 +61,6 @@ public interface BenchClientAdapter extends Closeable {
 
     /** Joins a group, and reads from the beginning. */
     Reader member(String topic, String group);
-
-    /** Creates a queue that begins at the start of the topic. */
-    void createQueue(String topic, String queue) throws Exception;
 
     /** Takes records from a queue, and acknowledges them. */
     Reader worker(String topic, String queue);

@@ -23,6 +23,16 @@ public final class BenchPayload {
         return new BenchPayload(new byte[][] {value});
     }
 
+    /** Returns values of this size that are valid JSON, and have no line break. */
+    public static BenchPayload json(int sizeBytes) {
+        BenchPayload payload = orders(sizeBytes);
+        for (int i = 0; i < payload.values.length; i++) {
+            String text = new String(payload.values[i], 0, sizeBytes - 11, StandardCharsets.UTF_8);
+            payload.values[i] = ("{\"note\":\"" + text.replace('"', '\'') + "\"}").getBytes(StandardCharsets.UTF_8);
+        }
+        return payload;
+    }
+
     private static BenchPayload orders(int sizeBytes) {
         Random random = new Random(1);
         byte[][] values = new byte[TOTAL_BYTES / sizeBytes][];

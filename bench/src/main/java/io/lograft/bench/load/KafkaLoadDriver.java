@@ -6,16 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -75,26 +71,19 @@ public final class KafkaLoadDriver implements BenchClientAdapter {
     }
 
     @Override
-    public void createQueue(String topic, String queue) throws Exception {
-        AlterConfigOp fromStart =
-                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-        try (Admin admin = Admin.create(with(Map.of()))) {
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, queue), List.of(fromStart)))
-                    .all()
-                    .get();
-        }
+    public Reader worker(String topic, String queue) {
+        return worker(topic, Map.of("group.id", queue));
     }
 
-    @Override
-    public Reader worker(String topic, String queue) {
-        KafkaShareConsumer<byte[], byte[]> consumer = new KafkaShareConsumer<>(
-                with(Map.of("group.id", queue)), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    public Reader worker(String topic, Map<String, Object> settings) {
+        KafkaShareConsumer<byte[], byte[]> consumer =
+                new KafkaShareConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.subscribe(List.of(topic));
         return reader(consumer::poll, consumer::close);
     }
 
-    private KafkaConsumer<byte[], byte[]> assigned(String topic, Map<String, Object> settings) {
+    /** Returns a consumer that is assigned all partitions, and knows its positions. */
+    public KafkaConsumer<byte[], byte[]> assigned(String topic, Map<String, Object> settings) {
         KafkaConsumer<byte[], byte[]> consumer = consumer(settings);
         consumer.assign(consumer.partitionsFor(topic).stream()
                 .map(each -> new TopicPartition(topic, each.partition()))
@@ -104,7 +93,7 @@ public final class KafkaLoadDriver implements BenchClientAdapter {
     }
 
     /** The kernel sizes the socket's buffer, as it does for the SDK. The default of 64 KiB would slow reads down. */
-    private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
+    public KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
         Map<String, Object> all = with(settings);
         all.put("receive.buffer.bytes", -1);
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());

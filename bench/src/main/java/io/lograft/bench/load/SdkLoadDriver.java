@@ -9,7 +9,6 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.queue.Delivery;
-import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueConsumer;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;
@@ -101,11 +100,6 @@ public final class SdkLoadDriver implements BenchClientAdapter {
     @Override
     public Reader member(String topic, String group) {
         return reader(connect().consumer(group, FROM_START).subscribe(topic), () -> {});
-    }
-
-    @Override
-    public void createQueue(String topic, String queue) {
-        cluster.queues().create(NewQueue.of(queue, topic));
     }
 
     @Override

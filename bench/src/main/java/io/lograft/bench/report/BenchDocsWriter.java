@@ -29,6 +29,8 @@ public final class BenchDocsWriter {
             "first minute",
             "memory");
 
+    private static final String NOT_MEASURED = "No run has measured this yet.\n";
+
     private BenchDocsWriter() {}
 
     public static void write(Path home, List<BenchSample> samples) throws IOException {
@@ -46,18 +48,18 @@ public final class BenchDocsWriter {
         System.err.println("The tables and plots of " + manual + " and " + readme + " are written.");
     }
 
-    static String manual(String page, BenchResults results) {
-        String text = replace(page, "run", runs(results));
+    static String manual(String page, BenchResults all) {
+        BenchResults wide = all.only(WideTable::isRow);
+        BenchResults results = all.only(name -> !WideTable.isRow(name));
+        String text =
+                replace(page, "wide", wide.samples().isEmpty() ? NOT_MEASURED : runs(wide) + "\n" + WideTable.of(wide));
+        text = replace(text, "run", runs(results));
         text = replace(text, "summary", BenchHeadlineMetric.table(results) + "\n" + KafkaWinSummary.of(results));
         for (String name : TABLES) {
             String plot = name.equals("rate") ? "![Latency against rate](benchmarks-latency.svg)\n\n" : "";
             List<String> cases = results.cases(name);
             text = replace(
-                    text,
-                    name,
-                    cases.isEmpty()
-                            ? "No run has measured this yet.\n"
-                            : plot + BenchTableFormatter.table(results, cases));
+                    text, name, cases.isEmpty() ? NOT_MEASURED : plot + BenchTableFormatter.table(results, cases));
         }
         return text;
     }

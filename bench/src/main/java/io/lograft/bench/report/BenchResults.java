@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,11 +22,17 @@ public record BenchResults(List<BenchSample> samples) {
             BenchSample.COMPILING,
             BenchSample.DISTURBED,
             BenchSample.WARM_UP_UNFINISHED,
+            BenchSample.LEFT_OUT,
             BenchSample.FAILED);
 
     /** Returns whether the figures are those of a cold round. */
     public static boolean isCold(Map<String, Double> figures) {
         return figures.getOrDefault(BenchSample.COMPILING, 0.0) >= COLD_SHARE;
+    }
+
+    /** Returns whether the figure describes the conditions of a round, and not its result. */
+    public static boolean isMark(String figure) {
+        return MARKS.contains(figure);
     }
 
     /** Returns the names of the cases with this prefix. */
@@ -86,6 +93,13 @@ public record BenchResults(List<BenchSample> samples) {
         return new BenchResults(samples.stream()
                 .filter(sample -> !caseNames.contains(sample.caseName()))
                 .toList());
+    }
+
+    /** Returns the cases with such names, and the notes that describe them. */
+    BenchResults only(Predicate<String> names) {
+        List<String> others = cases("").stream().filter(names.negate()).toList();
+        Stream<BenchSample> own = without(others).samples.stream().filter(sample -> !sample.isNote());
+        return new BenchResults(Stream.concat(notesExcept(others), own).toList());
     }
 
     private static Map<String, List<BenchSample>> byCase(List<BenchSample> samples) {

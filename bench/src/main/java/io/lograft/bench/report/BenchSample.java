@@ -9,6 +9,7 @@ public record BenchSample(String caseName, String system, int round, String figu
     public static final String KAFKA_CLIENT = "Lograft, Kafka's client";
     public static final String SDK = "Lograft, SDK";
     public static final String BASELINE_SDK = "baseline, SDK";
+    public static final String REFERENCE = "Lograft, the row's baseline";
 
     public static final String RATE = "1,000 records/s";
     public static final String BROKER_CPU = "brokers' CPU, µs a record";
@@ -34,6 +35,9 @@ public record BenchSample(String caseName, String system, int round, String figu
 
     /** The round ended with an error. */
     public static final String FAILED = "failed";
+
+    /** The case did not run. The field {@code system} names the programs that were missing. */
+    public static final String LEFT_OUT = "left out";
 
     static final String NOTE = "note";
 

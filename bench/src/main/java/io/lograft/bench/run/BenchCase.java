@@ -61,8 +61,12 @@ public record BenchCase(
         return with(Stream.concat(contenders.stream(), Stream.of(system)).toList());
     }
 
-    private BenchCase with(List<BenchmarkedSystem> systems) {
+    public BenchCase with(List<BenchmarkedSystem> systems) {
         return new BenchCase(name, shape, steps, systems, rounds, warmUp, isSteady, after);
+    }
+
+    public BenchCase named(String other) {
+        return new BenchCase(other, shape, steps, contenders, rounds, warmUp, isSteady, after);
     }
 
     public BenchCase withRounds(int count) {

@@ -8,6 +8,7 @@ import io.lograft.bench.report.BenchMedianMinMax;
 import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
 import io.lograft.bench.report.BenchSample;
+import io.lograft.bench.report.WideTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,12 @@ import java.util.stream.Collectors;
 public final class BenchCaseRunner {
     /** How often a trial that is cold or disturbed is repeated. The last one counts, and the tables mark it if it is cold. */
     private static final int REPEATS_MAX = 3;
+
+    /** The seconds after which the warm-up of one row of the wide table begins no further pass. */
+    private static final int ROW_WARM_UP_SECONDS = 6;
+
+    /** The first row on new brokers also warms the code that all rows share. */
+    private static final int FIRST_ROW_WARM_UP_SECONDS = 60;
 
     private static final String WARM_UP = "warm-up";
     private static final Map<String, Double> FAILURE = Map.of(BenchSample.FAILED, 1.0);
@@ -66,15 +73,44 @@ public final class BenchCaseRunner {
                 closeClusters();
                 clusters = new RunningBenchClusters(workbench, options, next.shape());
             }
-            measure(
-                    next,
-                    cases.stream()
-                            .skip(i)
-                            .takeWhile(each -> each.shape().equals(next.shape()))
-                            .toList());
+            if (WideTable.isRow(next.name())) {
+                measure(warmedAlone(next), List.of());
+            } else {
+                measure(
+                        next,
+                        cases.stream()
+                                .skip(i)
+                                .takeWhile(each -> each.shape().equals(next.shape()))
+                                .toList());
+            }
             deleteTopics();
         }
         closeClusters();
+    }
+
+    /**
+     * Warms the clusters with the load of one row, because passes over all rows would take hours. Returns the row
+     * without the systems that have failed in that. Its rounds count even if they are cold.
+     */
+    private BenchCase warmedAlone(BenchCase row) throws IOException, InterruptedException {
+        if (row.warmUp().isEmpty()) {
+            return row;
+        }
+        int seconds = clusters.beginWarmUp().isEmpty() ? ROW_WARM_UP_SECONDS : FIRST_ROW_WARM_UP_SECONDS;
+        double deadline = now() + Math.min(seconds, options.warmUpSecondsMax());
+        BenchWarmUp warmUp = new BenchWarmUp(List.of(row), row.contenders());
+        List<BenchmarkedSystem> contenders = new ArrayList<>(row.contenders());
+        while (!warmUp.nextPass().isEmpty() && now() < deadline) {
+            for (BenchWarmUp.Trial trial : warmUp.nextPass().getFirst()) {
+                Map<String, Double> figures = attempt(trial.load, trial.system, WARM_UP);
+                trial.ended(figures);
+                if (figures.equals(FAILURE)) {
+                    save(row, trial.system, 1, FAILURE);
+                    contenders.remove(trial.system);
+                }
+            }
+        }
+        return row.with(contenders).withoutWarmUp();
     }
 
     /** Warms the clusters that are new, or were replaced after a failure, for all these cases. */

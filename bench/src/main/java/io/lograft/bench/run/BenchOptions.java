@@ -64,7 +64,17 @@ public record BenchOptions(Map<String, String> variables) {
 
     /** Whether all systems are measured as the manual describes it, so that the results are fit for it. */
     public boolean isStandard() {
-        return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES", "MODE", "MODES", "PROFILE", "BASELINE", "CANDIDATE")
+        return Stream.of(
+                                "WARM_UP",
+                                "RECORDS",
+                                "WINDOW",
+                                "PARTITIONS",
+                                "RATES",
+                                "MODE",
+                                "MODES",
+                                "PROFILE",
+                                "BASELINE",
+                                "CANDIDATE")
                         .noneMatch(this::has)
                 && systems().size() == SYSTEMS.size()
                 && number("SCALE", 100) == 100;
@@ -80,10 +90,11 @@ public record BenchOptions(Map<String, String> variables) {
         Pattern names = Pattern.compile(text("CASES", ""));
         boolean isSmoke = number("SCALE", 100) <= SMOKE_SCALE_MAX;
         boolean staysCold = text("WARM_UP", isSmoke ? "no" : "").equals("no");
+        BenchmarkedSystem[] allowed = Stream.concat(systems().stream(), Stream.of(BenchmarkedSystem.REFERENCE))
+                .toArray(BenchmarkedSystem[]::new);
         List<BenchCase> selected = cases.stream()
                 .filter(each -> names.matcher(each.name()).find())
-                .map(each -> each.only(systems().toArray(BenchmarkedSystem[]::new))
-                        .withRounds(number("RUNS", isSmoke ? 1 : each.rounds())))
+                .map(each -> each.only(allowed).withRounds(number("RUNS", isSmoke ? 1 : each.rounds())))
                 .map(each -> has("BASELINE") ? each.withBaselineSdk() : each)
                 .map(each -> staysCold ? each.withoutWarmUp() : each)
                 .filter(each -> !each.contenders().isEmpty())

@@ -7,7 +7,6 @@ import io.lograft.bench.cluster.BenchProfiler;
 import io.lograft.bench.cluster.BenchTopicAdmin;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.load.BenchClientAdapter;
-import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.KafkaLoadDriver;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
@@ -87,6 +86,10 @@ public final class BenchTrial {
         return options;
     }
 
+    public BenchmarkedSystem contender() {
+        return contender;
+    }
+
     public BenchCluster brokers() throws Exception {
         return clusters.of(contender);
     }
@@ -95,8 +98,9 @@ public final class BenchTrial {
         return (LograftBenchCluster) clusters.of(contender.usesSdk() ? contender : BenchmarkedSystem.SDK);
     }
 
-    public BenchCluster kafka() throws Exception {
-        return clusters.of(BenchmarkedSystem.KAFKA);
+    /** Returns the cluster of the system that is not being measured. */
+    public BenchCluster otherBrokers() throws Exception {
+        return clusters.of(contender.hasKafkaBrokers() ? BenchmarkedSystem.SDK : BenchmarkedSystem.KAFKA);
     }
 
     /** Deletes the cluster, so that the next use starts a new one. */
@@ -138,9 +142,14 @@ public final class BenchTrial {
     public String newTopic(int partitions, Map<String, String> settings) throws Exception {
         String name = newName();
         createTopic(name, partitions, settings);
-        ownTopics.add(name);
-        ownPartitions += partitions;
+        deleteAtEnd(name, partitions);
         return name;
+    }
+
+    /** Deletes a topic at the end of the trial, and waits for its files to go. */
+    public void deleteAtEnd(String topic, int partitions) {
+        ownTopics.add(topic);
+        ownPartitions += partitions;
     }
 
     /** A topic that all rounds of the case use. The first of them creates and fills it. */
@@ -172,13 +181,6 @@ public final class BenchTrial {
 
     public void figure(String name, double value) {
         figures.put(name, value);
-    }
-
-    /** Notes how many milliseconds a phase takes. */
-    public void time(String name, FixedRateLoad.Phase phase) throws Exception {
-        long startNs = System.nanoTime();
-        phase.run();
-        figure(name + ", ms", (System.nanoTime() - startNs) / 1e6);
     }
 
     /** Notes the rate of the work, and the CPU time that brokers and client take for each of its records. */
@@ -241,7 +243,8 @@ public final class BenchTrial {
         List.of(names).forEach(figures::remove);
     }
 
-    Map<String, Double> figures() {
+    /** The figures so far, which the case may change. */
+    public Map<String, Double> figures() {
         return figures;
     }
 

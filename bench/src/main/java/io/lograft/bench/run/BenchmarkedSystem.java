@@ -13,12 +13,15 @@ public enum BenchmarkedSystem {
     SDK("SDK", BenchSample.SDK),
 
     /** The brokers of {@code BASELINE}, which stand in the place of Kafka's, with this checkout's SDK. */
-    BASELINE_SDK("baseline+SDK", BenchSample.BASELINE_SDK);
+    BASELINE_SDK("baseline+SDK", BenchSample.BASELINE_SDK),
+
+    /** Another load on Lograft's brokers, for a feature that Kafka does not have. */
+    REFERENCE("reference", BenchSample.REFERENCE);
 
     /** Its name in the variable {@code SYSTEMS}. */
     final String shortName;
 
-    final String title;
+    public final String title;
 
     BenchmarkedSystem(String shortName, String title) {
         this.shortName = shortName;

@@ -58,11 +58,6 @@ final class Compactions {
 
     /** Compacts all that may be, in as many runs as it takes; returns the number of runs that did something. */
     static int run(PartitionLog log, long highWatermark, long nowMs, long mapBytes) throws IOException {
-        return run(log, highWatermark, nowMs, mapBytes, SMALL_BUFFER_BYTES);
-    }
-
-    static int run(PartitionLog log, long highWatermark, long nowMs, long mapBytes, int bufferBytes)
-            throws IOException {
         int runs = 0;
         while (true) {
             CompactionPolicy.Plan plan =
@@ -71,7 +66,7 @@ final class Compactions {
             if (plan.end() <= plan.dirtyFrom() && !isForTombstones) {
                 return runs;
             }
-            Compaction.Result result = runOnce(log, plan, nowMs, mapBytes, bufferBytes);
+            Compaction.Result result = runOnce(log, plan, nowMs, mapBytes);
             assertThat(result.isDone()).isTrue();
             assertThat(result.cleanedTo())
                     .isGreaterThanOrEqualTo(plan.dirtyFrom() + (isForTombstones ? 0 : 1))
@@ -86,21 +81,14 @@ final class Compactions {
 
     static Compaction.Result runOnce(PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes)
             throws IOException {
-        return runOnce(log, plan, nowMs, mapBytes, SMALL_BUFFER_BYTES);
-    }
-
-    private static Compaction.Result runOnce(
-            PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes, int bufferBytes)
-            throws IOException {
-        return begin(log, plan, nowMs, mapBytes, bufferBytes).run();
+        return begin(log, plan, nowMs, mapBytes).run();
     }
 
     static Compaction begin(PartitionLog log, long highWatermark, long nowMs) {
-        return begin(log, log.compactionPlan(highWatermark, nowMs).orElseThrow(), nowMs, 1 << 16, SMALL_BUFFER_BYTES);
+        return begin(log, log.compactionPlan(highWatermark, nowMs).orElseThrow(), nowMs, 1 << 16);
     }
 
-    private static Compaction begin(
-            PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes, int bufferBytes) {
+    private static Compaction begin(PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes) {
         Compaction.Host host = new Compaction.Host() {
             @Override
             public boolean throttle(long bytes) {
@@ -112,7 +100,7 @@ final class Compactions {
                 return log.replace(replacement, nowMs);
             }
         };
-        return log.beginCompaction(plan, nowMs, new Compaction.Context(mapBytes, bufferBytes, host, HASHER));
+        return log.beginCompaction(plan, nowMs, new Compaction.Context(mapBytes, SMALL_BUFFER_BYTES, host, HASHER));
     }
 
     /** A record as a consumer sees it. */

@@ -18,7 +18,7 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.utils.Throttler;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
-/** Kafka's own log and cleaner over the files of a partition: an oracle, and what ours is compared with. */
+/** Kafka's own log and cleaner over the files of a partition, as an oracle. */
 final class KafkaCleaner {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final double LOAD_FACTOR = 0.9;
@@ -26,7 +26,7 @@ final class KafkaCleaner {
     private KafkaCleaner() {}
 
     /** Compacts all closed segments of a cleanly closed log, in as many rounds as the memory takes. */
-    static int clean(File directory, int segmentBytes, long tombstoneMs, int mapBytes)
+    static void clean(File directory, int segmentBytes, long tombstoneMs, int mapBytes)
             throws IOException, DigestException, NoSuchAlgorithmException {
         Properties properties = new Properties();
         properties.setProperty("cleanup.policy", "compact");
@@ -60,11 +60,9 @@ final class KafkaCleaner {
                 partition -> {});
         long end = log.activeSegment().baseOffset();
         long from = 0;
-        int rounds = 0;
         while (from < end) {
             var result = cleaner.clean(new LogToClean(log, from, end, false));
             from = result.getKey();
-            rounds++;
         }
         log.close();
         try {
@@ -72,6 +70,5 @@ final class KafkaCleaner {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return rounds;
     }
 }
