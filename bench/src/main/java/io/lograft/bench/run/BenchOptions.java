@@ -90,7 +90,8 @@ public record BenchOptions(Map<String, String> variables) {
         Pattern names = Pattern.compile(text("CASES", ""));
         boolean isSmoke = number("SCALE", 100) <= SMOKE_SCALE_MAX;
         boolean staysCold = text("WARM_UP", isSmoke ? "no" : "").equals("no");
-        BenchmarkedSystem[] allowed = Stream.concat(systems().stream(), Stream.of(BenchmarkedSystem.REFERENCE))
+        BenchmarkedSystem[] allowed = Stream.concat(
+                        systems().stream(), Stream.of(BenchmarkedSystem.REFERENCE, BenchmarkedSystem.BASELINE_SDK))
                 .toArray(BenchmarkedSystem[]::new);
         List<BenchCase> selected = cases.stream()
                 .filter(each -> names.matcher(each.name()).find())
