@@ -27,7 +27,8 @@ public record KnownDamage(List<DamagedRange> ranges, List<ProducerStateGap> gaps
 
     /** Returns the ranges as readers meet them: from the log start on, and joined across segments. */
     public List<DamagedRange> from(long logStartOffset) {
-        return DamagedRange.merged(within(ranges, logStartOffset, Long.MAX_VALUE));
+        // Metrics and findings ask every replica, and hardly any has damage.
+        return ranges.isEmpty() ? List.of() : DamagedRange.merged(within(ranges, logStartOffset, Long.MAX_VALUE));
     }
 
     /** Returns the first offset that is unreadable or whose transaction's outcome is unknown; Long.MAX_VALUE for none. */
