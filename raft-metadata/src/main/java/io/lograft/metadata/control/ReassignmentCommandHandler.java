@@ -189,6 +189,7 @@ final class ReassignmentCommandHandler {
         List<BrokerId> receivers =
                 added.stream().filter(broker -> !partition.isReplica(broker)).toList();
         MetadataCommandReply reply = receivers.stream()
+                .filter(_ -> !topic.internal())
                 .flatMap(broker ->
                         ReplicaLimit.refusal(image, name, broker, addedCounts.getOrDefault(broker, 0) + 1).stream())
                 .findFirst()

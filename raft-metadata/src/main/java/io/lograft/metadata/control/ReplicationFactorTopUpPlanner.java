@@ -101,8 +101,7 @@ public final class ReplicationFactorTopUpPlanner {
     }
 
     private static Optional<PartitionTarget> target(ClusterImage image, TopicImage topic, PartitionImage partition) {
-        List<BrokerId> replicas =
-                TopicPlacement.complete(image, partition, topic.growth().wantedReplicaCount());
+        List<BrokerId> replicas = TopicPlacement.complete(image, topic, partition);
         return replicas.size() > partition.replicas().size()
                 ? Optional.of(new PartitionTarget(new PartitionId(topic.id(), partition.partition()), replicas))
                 : Optional.empty();

@@ -45,7 +45,11 @@ final class TopicMetadataCommandHandler {
 
     static MetadataCommandResult create(ClusterImage image, PlaceTopic command) {
         return ManualAssignmentValidator.check(image, command.replicas())
-                .orElseGet(() -> create(image, command.topic(), Optional.of(command.replicas()), false));
+                .orElseGet(() -> create(
+                        image,
+                        command.topic(),
+                        Optional.of(command.replicas()),
+                        command.topic().internal()));
     }
 
     private static MetadataCommandResult create(

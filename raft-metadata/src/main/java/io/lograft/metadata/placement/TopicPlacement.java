@@ -4,6 +4,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.ReplicaCounts;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,11 +81,13 @@ public final class TopicPlacement {
     }
 
     /** The replicas of a partition that has too few, followed by as many of the missing ones as brokers can take. */
-    public static List<BrokerId> complete(ClusterImage image, PartitionImage partition, int replicationFactor) {
+    public static List<BrokerId> complete(ClusterImage image, TopicImage topic, PartitionImage partition) {
         List<BrokerId> free = new ArrayList<>(withRoom(image));
-        free.removeIf(broker -> partition.isReplica(broker) || ReplicaLimit.room(image, broker) == 0);
+        free.removeIf(
+                broker -> partition.isReplica(broker) || (!topic.internal() && ReplicaLimit.room(image, broker) == 0));
         Collections.rotate(free, partition.partition());
-        return new RackPlacementPolicy<>(image::rack).fill(partition.replicaIds(), free, replicationFactor);
+        return new RackPlacementPolicy<>(image::rack)
+                .fill(partition.replicaIds(), free, topic.growth().wantedReplicaCount());
     }
 
     private static List<BrokerId> withRoom(ClusterImage image) {

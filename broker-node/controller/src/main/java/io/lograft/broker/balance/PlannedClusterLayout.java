@@ -114,7 +114,9 @@ final class PlannedClusterLayout {
      * Only moves that cannot wait go to a broker that has just started, is in maintenance, or has not reported.
      */
     Optional<PlannedDiskUsage> room(PlannedBroker broker, PlannedPartition partition, MoveReason reason) {
-        if (!broker.isBelowReplicaLimit() && partition.replica(broker).isEmpty()) {
+        if (!broker.isBelowReplicaLimit()
+                && !partition.topic().internal()
+                && partition.replica(broker).isEmpty()) {
             return Optional.empty();
         }
         if (!reason.isOptional() || (reason == MoveReason.REBALANCE && !hasRoomyDisk)) {

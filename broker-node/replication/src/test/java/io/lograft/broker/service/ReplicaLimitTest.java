@@ -102,6 +102,24 @@ final class ReplicaLimitTest {
         }
     }
 
+    @Test
+    void anInternalTopicIsPlacedOnAFullBrokerAndMovesThere() {
+        create("orders", 2, 2);
+        limit(SELF, 1);
+        TopicId id = new TopicId(1, 1);
+        MetadataCommand.CreateTopic topic = MetadataCommand.CreateTopic.ofInternalTopic(
+                id, "__probe", 0, 0, new TreeMap<>(), ConfiguredTopicDefaults.STANDARD.resolve(metadata.image()), 0);
+
+        metadata.submit(new MetadataCommand.PlaceTopic(topic, List.of(List.of(SELF), List.of(OTHER))))
+                .join();
+        assertThat(metadata.image().replicaCounts().of(SELF)).isEqualTo(3);
+
+        metadata.submit(new MetadataCommand.ReassignPartitions(
+                        List.of(new PartitionTarget(new PartitionId(id, 1), List.of(SELF))), 0, false))
+                .join();
+        assertThat(metadata.image().replicaCounts().of(SELF)).isEqualTo(4);
+    }
+
     /** The voters of 0.8.0 refuse the setting, and all voters must decide alike. */
     @Test
     void thereIsNoLimitAtVersion10() {
