@@ -16,6 +16,7 @@ import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -25,13 +26,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that are created or deleted together share fsyncs, and a crash at any operation leaves each whole or absent. */
+@Tag("seeded")
 final class LogBatchCrashTest {
     private static final TopicId FIRST = new TopicId(1, 1);
     private static final TopicId SUCCESSOR = new TopicId(1, 2);
@@ -143,8 +147,12 @@ final class LogBatchCrashTest {
         assertThat(restartAndCheck("after the checkpoint")).hasSize(1);
     }
 
+    static LongStream seeds() {
+        return TestSeeds.of(4).stream();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {0x1111, 0x2222_2222, 0x3333_3333_3333L, 4_444_444})
+    @MethodSource("seeds")
     void aPurgeThatOvertakesTheFsyncOfADeletionLeavesNoPartOfALog(long seed) throws IOException {
         begin(3);
         createAndWrite(FIRST);
