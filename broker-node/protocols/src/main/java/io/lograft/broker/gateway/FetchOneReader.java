@@ -10,6 +10,8 @@ import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -76,8 +78,11 @@ final class FetchOneReader implements AutoCloseable {
         private final long end;
         private final long startMs;
 
-        /** Null until batches have arrived. */
-        private BatchSource.Chunk last;
+        /** Empty until this broker knows the topic. It never changes, so a read cannot reach a recreated topic. */
+        private Optional<TopicId> topicId;
+
+        /** The end offset that came with the last batches; negative until some have arrived. */
+        private long replicaEnd = -1;
 
         private long fetchedBytes;
 
@@ -96,6 +101,7 @@ final class FetchOneReader implements AutoCloseable {
             this.limits = limits;
             this.memory = memory;
             this.collected = new FetchOneRecordCollector(partition, offset, limits, memory);
+            this.topicId = source.topicId(partition.topic());
             this.end = forwarded.lookUp(partition, () -> offsets.end(partition, limits.isolation()));
             this.startMs = clock.nowMs();
         }
@@ -156,6 +162,7 @@ final class FetchOneReader implements AutoCloseable {
 
         /** Returns false if the attempt has failed, and a later one may not. */
         private boolean tryFetchFirst(int bytesMax) throws InterruptedException {
+            checkTopic();
             Optional<BatchSource.Chunk> chunk;
             try {
                 chunk = source.fetch(next(bytesMax), this::timeLeftMs);
@@ -168,14 +175,25 @@ final class FetchOneReader implements AutoCloseable {
             }
             failure = null;
             logStart = Math.max(logStart, chunk.get().logStartOffset());
-            if (offset < logStart && last == null) {
+            if (offset < logStart && replicaEnd < 0) {
                 // A replica moves a reader past an expired gap, but this client has asked for an offset in it.
                 checkRange();
             }
             return collect(chunk.get());
         }
 
+        /** Ends the read if its topic has been deleted, whether or not another has the name now. */
+        private void checkTopic() {
+            Optional<TopicId> current = source.topicId(partition.topic());
+            if (topicId.isPresent() && !topicId.equals(current)) {
+                throw new LograftException(
+                        ErrorCode.UNKNOWN_TOPIC, "topic '" + partition.topic() + "' was deleted during the read");
+            }
+            topicId = current;
+        }
+
         private void recordFailure(LograftException failed) {
+            checkTopic();
             if (failed.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 logStart = offsets.logStart(partition);
                 checkRange();
@@ -189,13 +207,19 @@ final class FetchOneReader implements AutoCloseable {
         }
 
         private BatchSource.Request next(int bytesMax) {
+            TopicId id = topicId.orElseThrow(
+                    () -> new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + partition.topic() + "'"));
             return new BatchSource.Request(
-                    partition, collected.nextOffset(), limits.isolation(), bytesMax, memory.tenant());
+                    new PartitionId(id, partition.partition()),
+                    collected.nextOffset(),
+                    limits.isolation(),
+                    bytesMax,
+                    memory.tenant());
         }
 
         /** Returns false if the collector has stopped before it was full. */
         private boolean collect(BatchSource.Chunk chunk) {
-            last = chunk;
+            replicaEnd = chunk.endOffset();
             fetchedBytes += chunk.batches().remaining();
             try {
                 return collected.add(chunk.batches());
@@ -212,7 +236,7 @@ final class FetchOneReader implements AutoCloseable {
             boolean mayContinue = true;
             while (mayContinue
                     && !collected.isFull()
-                    && collected.nextOffset() < last.endOffset()
+                    && collected.nextOffset() < replicaEnd
                     && fetchedBytes < FETCHED_BYTES_MAX) {
                 int count = collected.records().size();
                 long missingBytes = (limits.recordsMax() - count) * collected.sizeBytes() / count;
@@ -229,6 +253,7 @@ final class FetchOneReader implements AutoCloseable {
         }
 
         private Read withoutRecords() {
+            checkTopic();
             boolean keepsFailing = failure != null
                     && lastFailedMs - firstFailedMs >= FAILOVER_MS
                     && clock.nowMs() - lastFailedMs < FAILOVER_MS;
@@ -247,8 +272,7 @@ final class FetchOneReader implements AutoCloseable {
         }
 
         private Read result(long nextOffset) {
-            long highWatermark = last == null ? end : Math.max(end, last.endOffset());
-            return new Read(collected.records(), highWatermark, logStart, nextOffset);
+            return new Read(collected.records(), Math.max(end, replicaEnd), logStart, nextOffset);
         }
     }
 }

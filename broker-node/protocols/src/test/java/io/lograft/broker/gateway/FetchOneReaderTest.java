@@ -13,6 +13,7 @@ import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.record.BatchBuilder;
@@ -22,6 +23,7 @@ import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.TransactionMarker;
 import java.io.ByteArrayOutputStream;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +146,34 @@ final class FetchOneReaderTest {
         assertThat(budgets.reading().held()).isEqualTo(budgets.reading().size());
     }
 
+    @Test
+    void aLongPollKeepsNoChunkThatHadOnlyMarkers() {
+        log.append(new TransactionMarker(1, (short) 0, TransactionMarker.Outcome.ABORT, 0).toBatch(0));
+        log.whileWaiting = () -> {
+            System.gc();
+            assertThat(log.lastChunk.refersTo(null)).isTrue();
+        };
+
+        assertThat(read(0, 10, 1_000).records()).isEmpty();
+        assertThat(log.fetchCount).isEqualTo(2);
+    }
+
+    @Test
+    void aLongPollFailsAtOnceWhenItsTopicIsDeletedOrRecreated() {
+        for (Optional<TopicId> next : List.of(Optional.of(new TopicId(2, 2)), Optional.<TopicId>empty())) {
+            log.fetchCount = 0;
+            log.whileWaiting = () -> {
+                log.topicId = next;
+                throw new LograftException(ErrorCode.NOT_LEADER, "the replica is gone");
+            };
+
+            assertThat(catchThrowableOfType(LograftException.class, () -> read(0, 10, 60_000))
+                            .code())
+                    .isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+            assertThat(log.fetchCount).isOne();
+        }
+    }
+
     private Read read(long offset, int recordsMax, long waitMs) {
         try (var memory = new EmbeddedConsumerMemoryBudget(budgets).open(Tenant.UNKNOWN)) {
             var limits = new SimpleApiBackend.Limits(recordsMax, 3 << 20, waitMs, Isolation.COMMITTED);
@@ -170,6 +200,9 @@ final class FetchOneReaderTest {
         private int lookupCount;
         private int fetchCount;
         private long fetchedBytes;
+        private Optional<TopicId> topicId = Optional.of(new TopicId(1, 1));
+        private Runnable whileWaiting = () -> {};
+        private WeakReference<byte[]> lastChunk;
         private ErrorCode failure;
         private IntPredicate failingAttempts = attempt -> false;
 
@@ -214,10 +247,18 @@ final class FetchOneReaderTest {
             }
             fetchedBytes += chunk.size();
             if (chunk.size() == 0) {
+                whileWaiting.run();
                 nowMs += timeLeftMs.getAsLong();
                 return Optional.empty();
             }
-            return Optional.of(new Chunk(ByteBuffer.wrap(chunk.toByteArray()), logStart, end));
+            byte[] bytes = chunk.toByteArray();
+            lastChunk = new WeakReference<>(bytes);
+            return Optional.of(new Chunk(ByteBuffer.wrap(bytes), logStart, end));
+        }
+
+        @Override
+        public Optional<TopicId> topicId(String name) {
+            return topicId;
         }
 
         @Override

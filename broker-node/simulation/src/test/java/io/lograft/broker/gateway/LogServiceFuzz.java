@@ -8,6 +8,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.gateway.queue.SimpleApiQueueClient;
+import io.lograft.broker.gateway.read.BatchSource;
 import io.lograft.broker.usage.UnservedRequestTracker;
 import io.lograft.client.ConsumedRecords;
 import io.lograft.client.ConsumerRecord;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 
 /**
  * Calls of the simple API, from the bytes to what its gateway gets, and back. There is a cluster behind the gateway that has
@@ -68,8 +70,16 @@ public final class LogServiceFuzz {
     private static EmbeddedSdkSimpleApiBackend connected() {
         EmbeddedSdkSimpleApiBackend sdk = new EmbeddedSdkSimpleApiBackend(
                 new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""),
-                (request, timeLeftMs) -> {
-                    throw new AssertionError("no partition is read here");
+                new BatchSource() {
+                    @Override
+                    public Optional<TopicId> topicId(String name) {
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public Optional<Chunk> fetch(Request request, LongSupplier timeLeftMs) {
+                        throw new AssertionError("no partition is read here");
+                    }
                 },
                 new UnservedRequestTracker(() -> 0),
                 HeapAccount.NONE);

@@ -11,7 +11,6 @@ import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.client.LograftException;
-import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +22,14 @@ import java.util.function.LongSupplier;
 record LocalReplicaReader(PartitionFetchCursorFactory cursors, BrokerMetrics metrics) {
 
     /** Fetches as {@link BatchSource#fetch} does. Without a rack, only a leader serves the request. */
-    Optional<Chunk> fetch(PartitionId id, BatchSource.Request request, String rack, LongSupplier timeLeftMs)
+    Optional<Chunk> fetch(BatchSource.Request request, String rack, LongSupplier timeLeftMs)
             throws InterruptedException {
         Semaphore woken = new Semaphore(0);
         EventLoop loop = EventLoop.withoutThread("simple-api-read", Clock.SYSTEM, woken::release);
         FetchStartPosition start = new FetchStartPosition(
                 request.offset(), -1, -1, FetchStartPosition.Style.REQUEST, request.isolation(), rack);
-        try (PartitionFetchCursor cursor = cursors.open(id, start, request.tenant(), loop, woken::release)) {
+        try (PartitionFetchCursor cursor =
+                cursors.open(request.partition(), start, request.tenant(), loop, woken::release)) {
             for (boolean isWatching = false; ; isWatching = true) {
                 woken.drainPermits();
                 long untilTimerMs = loop.runBatch();

@@ -9,10 +9,11 @@ import io.lograft.client.LograftException;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicPartition;
+import io.lograft.model.TopicId;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -33,17 +34,23 @@ public final class NearestReplicaSource implements BatchSource {
         this.peers = peers;
     }
 
-    /** Also returns empty as soon as the partition has a new leader, because the former one may never answer. */
+    @Override
+    public Optional<TopicId> topicId(String name) {
+        return state.image().topic(name).map(TopicImage::id);
+    }
+
+    /**
+     * Also returns empty as soon as the partition has a new leader, or the follower that is read is no longer live and in
+     * sync, because that replica may never answer.
+     */
     @Override
     public Optional<Chunk> fetch(Request request, LongSupplier timeLeftMs) throws InterruptedException {
         ClusterImage image = state.image();
-        TopicPartition name = request.partition();
-        PartitionId id = image.topic(name.topic())
-                .map(topic -> new PartitionId(topic.id(), name.partition()))
-                .orElseThrow(() -> new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + name.topic() + "'"));
+        PartitionId id = request.partition();
         PartitionImage partition = image.partition(id)
                 .filter(PartitionImage::hasLeader)
-                .orElseThrow(() -> new LograftException(ErrorCode.LEADER_NOT_AVAILABLE, name + " has no leader now"));
+                .orElseThrow(() ->
+                        new LograftException(ErrorCode.LEADER_NOT_AVAILABLE, image.nameOf(id) + " has no leader now"));
         LongSupplier whileLedMs = () -> state.image()
                         .partition(id)
                         .filter(now -> now.leaderEpoch() == partition.leaderEpoch())
@@ -54,35 +61,42 @@ public final class NearestReplicaSource implements BatchSource {
         String rack = image.rack(state.self());
         Optional<BrokerId> follower = rack.isEmpty() || rack.equals(image.rack(leader))
                 ? Optional.empty()
-                : followerIn(rack, image, partition);
+                : followerIn(rack, image, id, partition);
         if (follower.isEmpty()) {
-            return fetchFrom(leader, id, request, "", whileLedMs);
+            return fetchFrom(leader, request, "", whileLedMs);
         }
+        LongSupplier whileInSyncMs =
+                () -> isLiveAndInSync(follower.get(), state.image(), id) ? whileLedMs.getAsLong() : 0;
         try {
-            return fetchFrom(follower.get(), id, request, rack, whileLedMs);
+            return fetchFrom(follower.get(), request, rack, whileInSyncMs);
         } catch (LograftException refused) {
             // Only the leader can tell that an offset does not exist, or cannot be read.
-            return fetchFrom(leader, id, request, "", whileLedMs);
+            return fetchFrom(leader, request, "", whileLedMs);
         }
     }
 
     /** Prefers this broker. */
-    private Optional<BrokerId> followerIn(String rack, ClusterImage image, PartitionImage partition) {
+    private Optional<BrokerId> followerIn(String rack, ClusterImage image, PartitionId id, PartitionImage partition) {
         return partition.isr().stream()
-                .filter(broker -> rack.equals(image.rack(broker))
-                        && image.broker(broker).filter(BrokerImage::isLive).isPresent())
+                .filter(broker -> rack.equals(image.rack(broker)) && isLiveAndInSync(broker, image, id))
                 .min(Comparator.comparing(broker -> !broker.equals(state.self())));
     }
 
-    private Optional<Chunk> fetchFrom(
-            BrokerId broker, PartitionId id, Request request, String rack, LongSupplier timeLeftMs)
+    private static boolean isLiveAndInSync(BrokerId broker, ClusterImage image, PartitionId id) {
+        return image.broker(broker).filter(BrokerImage::isLive).isPresent()
+                && image.partition(id)
+                        .filter(partition -> partition.isr().contains(broker))
+                        .isPresent();
+    }
+
+    private Optional<Chunk> fetchFrom(BrokerId broker, Request request, String rack, LongSupplier timeLeftMs)
             throws InterruptedException {
         if (broker.equals(state.self())) {
-            return local.fetch(id, request, rack, timeLeftMs);
+            return local.fetch(request, rack, timeLeftMs);
         }
         Channel channel = peers.channelTo(broker)
                 .orElseThrow(
                         () -> new LograftException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
-        return RemoteReplicaReader.fetch(channel, id, request, rack, timeLeftMs);
+        return RemoteReplicaReader.fetch(channel, request, rack, timeLeftMs);
     }
 }

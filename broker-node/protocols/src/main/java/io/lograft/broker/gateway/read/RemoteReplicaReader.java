@@ -9,7 +9,6 @@ import io.lograft.broker.gateway.read.BatchSource.Chunk;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
-import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.FetchPosition;
 import io.lograft.proto.v1.FetchRequest;
 import io.lograft.proto.v1.FetchResponse;
@@ -35,8 +34,7 @@ final class RemoteReplicaReader extends ClientCall.Listener<FetchResponse> {
     private RemoteReplicaReader() {}
 
     /** Fetches as {@link BatchSource#fetch} does. Without a rack, only a leader serves the request. */
-    static Optional<Chunk> fetch(
-            Channel broker, PartitionId id, BatchSource.Request request, String rack, LongSupplier timeLeftMs)
+    static Optional<Chunk> fetch(Channel broker, BatchSource.Request request, String rack, LongSupplier timeLeftMs)
             throws InterruptedException {
         RemoteReplicaReader reader = new RemoteReplicaReader();
         ClientCall<FetchRequest, FetchResponse> call =
@@ -46,7 +44,7 @@ final class RemoteReplicaReader extends ClientCall.Listener<FetchResponse> {
         try {
             // The credit limits the responses.
             call.request(Integer.MAX_VALUE);
-            call.sendMessage(message(id, request, rack));
+            call.sendMessage(message(request, rack));
             answer = reader.await(timeLeftMs);
             return answer.map(RemoteReplicaReader::chunk);
         } finally {
@@ -58,13 +56,13 @@ final class RemoteReplicaReader extends ClientCall.Listener<FetchResponse> {
         }
     }
 
-    private static FetchRequest message(PartitionId id, BatchSource.Request request, String rack) {
+    private static FetchRequest message(BatchSource.Request request, String rack) {
         return FetchRequest.newBuilder()
                 .setCreditBytes(request.bytesMax())
                 .setMaxPartitionBytes(request.bytesMax())
                 .addAssign(FetchPosition.newBuilder()
-                        .setTopicId(WireBytes.topicId(id.topic()))
-                        .setPartition(id.partition())
+                        .setTopicId(WireBytes.topicId(request.partition().topic()))
+                        .setPartition(request.partition().partition())
                         .setOffset(request.offset())
                         .setCurrentLeaderEpoch(-1)
                         .setLastReadEpoch(-1)

@@ -1,5 +1,11 @@
 package io.lograft.broker.gateway.read;
 
+import io.grpc.Metadata;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.ClientCall;
+import io.grpc.Channel;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +17,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.BrokerId;
 import io.lograft.model.Isolation;
-import io.lograft.model.TopicPartition;
+import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +52,34 @@ final class NearestReplicaSourceTest {
         assertThat(askedBrokers()).containsExactly(leader);
     }
 
+    @Test
+    void aLongPollLeavesAFencedFollowerForTheLeader() throws InterruptedException {
+        cluster.topic("orders", 1);
+        cluster.fence(1);
+        int leader = askedBrokers().getFirst();
+        int follower = leader == 2 ? 3 : 2;
+        putInRack(1);
+        putInRack(follower);
+        BatchSource source = new NearestReplicaSource(cluster, null, BrokerMetrics.NONE, broker -> Optional.of(new SilentChannel()));
+        AtomicInteger waitCount = new AtomicInteger();
+
+        assertThat(source.fetch(request(), () -> {
+            if (waitCount.incrementAndGet() > 1) {
+                return 0;
+            }
+            cluster.fence(follower);
+            return 1;
+        })).isEmpty();
+
+        assertThat(waitCount).hasValue(1);
+        assertThat(askedBrokers()).containsExactly(leader);
+    }
+
+    private BatchSource.Request request() {
+        PartitionId id = new PartitionId(cluster.image().topic("orders").orElseThrow().id(), 0);
+        return new BatchSource.Request(id, 0, Isolation.COMMITTED, 1, Tenant.UNKNOWN);
+    }
+
     private void putInRack(int broker) {
         cluster.apply(List.of(new MetadataRecord.SettingsRecord(
                 SettingsOwner.broker(new BrokerId(broker)), new TreeMap<>(Map.of("broker.rack", "here")))));
@@ -57,9 +91,34 @@ final class NearestReplicaSourceTest {
             asked.add(broker.value());
             return Optional.empty();
         });
-        var request =
-                new BatchSource.Request(new TopicPartition("orders", 0), 0, Isolation.COMMITTED, 1, Tenant.UNKNOWN);
-        assertThatThrownBy(() -> source.fetch(request, () -> 1)).isInstanceOf(LograftException.class);
+        assertThatThrownBy(() -> source.fetch(request(), () -> 1)).isInstanceOf(LograftException.class);
         return asked;
+    }
+
+    private static final class SilentChannel extends Channel {
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return new ClientCall<>() {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {}
+
+                @Override
+                public void request(int count) {}
+
+                @Override
+                public void cancel(String message, Throwable cause) {}
+
+                @Override
+                public void halfClose() {}
+
+                @Override
+                public void sendMessage(Q message) {}
+            };
+        }
+
+        @Override
+        public String authority() {
+            return "silent";
+        }
     }
 }

@@ -19,7 +19,6 @@ import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicPartition;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,8 +35,7 @@ final class ReplicaReadersTest {
     private final PartitionFetchCursorFactory cursors = broker.reader(new NothingElse(), FetchBatchSource.LOCAL);
 
     private interface Reader {
-        Optional<Chunk> fetch(PartitionId id, BatchSource.Request request, LongSupplier timeLeftMs)
-                throws InterruptedException;
+        Optional<Chunk> fetch(BatchSource.Request request, LongSupplier timeLeftMs) throws InterruptedException;
     }
 
     @AfterEach
@@ -51,7 +49,7 @@ final class ReplicaReadersTest {
     @Test
     void aReplicaOfThisBroker() throws InterruptedException {
         LocalReplicaReader local = new LocalReplicaReader(cursors, BrokerMetrics.NONE);
-        assertAnswers((id, request, timeLeftMs) -> local.fetch(id, request, "", timeLeftMs));
+        assertAnswers((request, timeLeftMs) -> local.fetch(request, "", timeLeftMs));
     }
 
     @Test
@@ -61,8 +59,7 @@ final class ReplicaReadersTest {
                         cursors, new NothingElse(), BrokerMetrics.NONE, new FetchSendBufferLimiter(1 << 30)),
                 broker.loops());
         try (LoopbackGrpc grpc = LoopbackGrpc.start(new GrpcTransport(1), server -> server.addService(service))) {
-            assertAnswers((id, request, timeLeftMs) ->
-                    RemoteReplicaReader.fetch(grpc.channel(), id, request, "", timeLeftMs));
+            assertAnswers((request, timeLeftMs) -> RemoteReplicaReader.fetch(grpc.channel(), request, "", timeLeftMs));
         }
     }
 
@@ -70,27 +67,26 @@ final class ReplicaReadersTest {
         broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
 
         Chunk chunk =
-                reader.fetch(FuzzedBroker.LED, from(3), () -> Long.MAX_VALUE).orElseThrow();
+                reader.fetch(from(FuzzedBroker.LED, 3), () -> Long.MAX_VALUE).orElseThrow();
         assertThat(RecordBatch.at(chunk.batches(), chunk.batches().position()).baseOffset())
                 .isEqualTo(2);
         assertThat(chunk.batches().remaining()).isEqualTo(FuzzedBroker.batch().length);
         assertThat(chunk.logStartOffset()).isZero();
         assertThat(chunk.endOffset()).isEqualTo(4);
 
-        assertThat(reader.fetch(FuzzedBroker.LED, from(4), new AtomicLong(3)::decrementAndGet))
+        assertThat(reader.fetch(from(FuzzedBroker.LED, 4), new AtomicLong(3)::decrementAndGet))
                 .isEmpty();
-        assertThatThrownBy(() -> reader.fetch(FuzzedBroker.LED, from(9), () -> Long.MAX_VALUE))
+        assertThatThrownBy(() -> reader.fetch(from(FuzzedBroker.LED, 9), () -> Long.MAX_VALUE))
                 .isInstanceOfSatisfying(
                         LograftException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE));
-        assertThatThrownBy(() -> reader.fetch(FuzzedBroker.FOLLOWED, from(0), () -> Long.MAX_VALUE))
+        assertThatThrownBy(() -> reader.fetch(from(FuzzedBroker.FOLLOWED, 0), () -> Long.MAX_VALUE))
                 .isInstanceOfSatisfying(
                         LograftException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_LEADER));
     }
 
-    private static BatchSource.Request from(long offset) {
-        return new BatchSource.Request(
-                new TopicPartition("orders", 0), offset, Isolation.COMMITTED, 1 << 10, Tenant.UNKNOWN);
+    private static BatchSource.Request from(PartitionId id, long offset) {
+        return new BatchSource.Request(id, offset, Isolation.COMMITTED, 1 << 10, Tenant.UNKNOWN);
     }
 }
