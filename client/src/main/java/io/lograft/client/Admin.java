@@ -249,6 +249,20 @@ public final class Admin implements QueueTopics {
     }
 
     /**
+     * Describes topics as {@link #describeTopic} does, in one request. This queries only their leaders.
+     *
+     * @param names empty for all
+     */
+    public List<TopicDescription> describeLeaders(Collection<String> names) {
+        return join(describeLeadersAsync(names));
+    }
+
+    /** Describes topics and the logs of their leaders asynchronously. See {@link #describeLeaders}. */
+    public CompletableFuture<List<TopicDescription>> describeLeadersAsync(Collection<String> names) {
+        return topics.describeLeaders(names);
+    }
+
+    /**
      * Describes topics, including the log state of their leaders and all other replicas. This queries every broker.
      *
      * @param names empty for all

@@ -220,8 +220,11 @@ final class TopicAdminCalls {
     }
 
     CompletableFuture<TopicDescription> describeTopic(String name) {
-        DescribeTopicsRequest.Builder question = DescribeTopicsRequest.newBuilder();
-        return describe(question.addNames(name).setIncludeLogState(true)).thenApply(topics -> topics.getFirst());
+        return describeLeaders(List.of(name)).thenApply(topics -> topics.getFirst());
+    }
+
+    CompletableFuture<List<TopicDescription>> describeLeaders(Collection<String> names) {
+        return describe(DescribeTopicsRequest.newBuilder().addAllNames(names).setIncludeLogState(true));
     }
 
     CompletableFuture<List<TopicDescription>> describeTopics(Collection<String> names) {

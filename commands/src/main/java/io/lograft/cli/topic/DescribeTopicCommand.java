@@ -82,9 +82,9 @@ final class DescribeTopicCommand extends ConnectedCommand {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
         Admin admin = cluster.admin();
-        // One request serves many topics. A single one needs only its leaders, so it does not wait for other brokers.
+        // Named topics need only their leaders, so they do not wait for other brokers.
         List<TopicDescription> described =
-                names.size() == 1 ? List.of(admin.describeTopic(names.getFirst())) : admin.describeReplicas(names);
+                names.isEmpty() ? admin.describeReplicas(names) : admin.describeLeaders(names);
         findings = new ClusterFindingsCollector(admin, context.findingRules()).ofTopics(described);
         List<TopicDescription> topics = names.isEmpty()
                 ? described.stream()
