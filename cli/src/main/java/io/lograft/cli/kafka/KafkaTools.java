@@ -231,8 +231,14 @@ public final class KafkaTools {
                 environment,
                 shared.credentials(),
                 isStreaming ? Optional.empty() : Optional.of(shared::lograft));
-        List<Boolean> outcomes = KafkaToolItems.run(
-                steps, out, err, (step, stdout, stderr) -> new KafkaToolStepRunner(commands, stdout, stderr).run(step));
+        List<Boolean> outcomes = KafkaToolItems.run(translation.stepsByItem(), out, err, (ofItem, stdout, stderr) -> {
+            KafkaToolStepRunner runner = new KafkaToolStepRunner(commands, stdout, stderr);
+            boolean isDone = true;
+            for (Step step : ofItem) {
+                isDone &= runner.run(step);
+            }
+            return isDone;
+        });
         return outcomes.contains(false) ? FAILED : DONE;
     }
 

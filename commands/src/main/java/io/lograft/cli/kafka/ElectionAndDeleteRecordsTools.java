@@ -67,11 +67,12 @@ final class ElectionAndDeleteRecordsTools {
             String head =
                     steps.isEmpty() ? "Executing records delete operation\nRecords delete operation completed:\n" : "";
             steps.add(step(
-                    line.command("topic", "delete-records")
-                            .named(item.topic())
-                            .with("--partition", Long.toString(item.partition()))
-                            .with("--before", Long.toString(item.offset())),
-                    result -> head + TopicsToolFormatter.deletion(result)));
+                            line.command("topic", "delete-records")
+                                    .named(item.topic())
+                                    .with("--partition", Long.toString(item.partition()))
+                                    .with("--before", Long.toString(item.offset())),
+                            result -> head + TopicsToolFormatter.deletion(result))
+                    .on(item.topic(), Long.toString(item.partition())));
         }
         return TranslatedKafkaCommand.of(line, steps);
     }

@@ -154,16 +154,20 @@ final class KafkaTopicsTool {
         for (String name : names) {
             if (line.has("partitions") && !line.has("replica-assignment")) {
                 steps.add(step(
-                        line.command("topic", "add-partitions").named(name).with("--to", line.required("partitions")),
-                        Output.NOTHING));
+                                line.command("topic", "add-partitions")
+                                        .named(name)
+                                        .with("--to", line.required("partitions")),
+                                Output.NOTHING)
+                        .on(name));
             }
             if (hasConfigs) {
                 steps.add(step(
-                        line.command("topic", "alter")
-                                .named(name)
-                                .with("--config", line.all("config"))
-                                .with("--remove", line.all("delete-config")),
-                        Output.NOTHING));
+                                line.command("topic", "alter")
+                                        .named(name)
+                                        .with("--config", line.all("config"))
+                                        .with("--remove", line.all("delete-config")),
+                                Output.NOTHING)
+                        .on(name));
             }
         }
         return line.has("replica-assignment")

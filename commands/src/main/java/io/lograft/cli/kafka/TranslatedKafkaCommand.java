@@ -3,18 +3,20 @@ package io.lograft.cli.kafka;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CommandOutputStream;
 import java.io.PrintStream;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A Kafka tool's command line, translated into the client calls and Lograft commands that execute it.
  *
  * @param work direct client calls, which run first
- * @param steps independent Lograft commands, which run side by side and print in order; a failed one does not stop the
- *     others
+ * @param steps Lograft commands; those of one item run in order, and the items run side by side; a failed one does not
+ *     stop the others
  */
 public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> steps) {
     /** Work that no command of ours does. */
@@ -31,10 +33,16 @@ public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<
      * @param command the words after {@code lograft}
      * @param shape turns its output into that of Kafka's tool
      * @param isHarmless tells by the result of a command that failed whether Kafka's tool would call it a success
+     * @param item names what it works on, if other steps may work on that too
      */
-    record Step(List<String> command, Output shape, Optional<Predicate<CliCommandResult>> isHarmless) {
+    record Step(
+            List<String> command, Output shape, Optional<Predicate<CliCommandResult>> isHarmless, List<String> item) {
         Step harmlessIf(Predicate<CliCommandResult> result) {
-            return new Step(command, shape, Optional.of(result));
+            return new Step(command, shape, Optional.of(result), item);
+        }
+
+        Step on(String... names) {
+            return new Step(command, shape, isHarmless, List.of(names));
         }
     }
 
@@ -69,6 +77,13 @@ public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<
         record Records(ConsoleConsumerFormatter format) implements Output {}
     }
 
+    /** Returns the steps of each item, in the order of the items' first steps. */
+    List<List<Step>> stepsByItem() {
+        return List.copyOf(steps.stream()
+                .collect(Collectors.groupingBy(Step::item, LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
     static TranslatedKafkaCommand of(KafkaToolCommandLine line, Step... steps) {
         return of(line, List.of(steps));
     }
@@ -82,7 +97,8 @@ public record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<
     }
 
     static Step step(KafkaToolCommandLine.Command command, Output output) {
-        return new Step(command.build(), output, Optional.empty());
+        List<String> words = command.build();
+        return new Step(words, output, Optional.empty(), words);
     }
 
     /** Creates a step whose result is formatted for standard output. */
