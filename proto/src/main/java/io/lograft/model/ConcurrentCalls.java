@@ -12,6 +12,8 @@ import java.util.stream.Gatherers;
  * for one round trip after another.
  *
  * <p>The methods throw what the first failed item has thrown. The calls for some later items may have been made by then.
+ * So a call that changes or deletes something must return its failure as a result, and the caller must report each
+ * result. Changes that stop at their first failure belong in a plain loop.
  */
 public final class ConcurrentCalls {
     /** The most calls that are in flight at a time. */
@@ -24,17 +26,6 @@ public final class ConcurrentCalls {
         List<R> results = new ArrayList<>(items.size());
         stream(items, call, results::add);
         return List.copyOf(results);
-    }
-
-    /** Returns once the calls for all items have ended. */
-    public static <T> void forEach(Collection<T> items, Consumer<T> call) {
-        stream(
-                items,
-                item -> {
-                    call.accept(item);
-                    return item;
-                },
-                done -> {});
     }
 
     /** Passes each result on while later calls still run, in the order of the items, and on the caller's thread. */

@@ -51,10 +51,8 @@ final class ReleaseGroupCommand extends ConnectedCommand {
         Admin admin = cluster.admin();
         List<String> marked = markedChangelogs(admin, group);
         List<String> released = topics.isEmpty() ? allOf(context, admin, group, marked) : topics;
-        ConcurrentCalls.forEach(
-                released,
-                topic ->
-                        admin.alterTopic(topic, Map.of(), List.of(TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey())));
+        released.forEach(topic ->
+                admin.alterTopic(topic, Map.of(), List.of(TopicSettingTable.UNCONFIRMED_CHANGELOG.topicKey())));
         List<String> left =
                 marked.stream().filter(topic -> !released.contains(topic)).toList();
         return CliCommandResult.of(new Released(group, released, left), text(group, released, left));

@@ -127,12 +127,10 @@ final class AclTool {
     }
 
     private static void add(Admin admin, Map<ResourcePatternFilter, List<AccessControlEntry>> acls, PrintStream out) {
-        List<AclBinding> added = new ArrayList<>();
-        ConcurrentCalls.stream(acls.keySet(), filter -> Map.entry(filter, present(admin, filter)), present -> {
-            ResourcePatternFilter filter = present.getKey();
+        acls.forEach((filter, entries) -> {
             ResourcePattern resource = new ResourcePattern(filter.resourceType(), filter.name(), filter.patternType());
-            List<AccessControlEntry> missing = new ArrayList<>(acls.get(filter));
-            for (AclBinding acl : present.getValue()) {
+            List<AccessControlEntry> missing = new ArrayList<>(entries);
+            for (AclBinding acl : present(admin, filter)) {
                 if (missing.remove(acl.entry())) {
                     out.println("Acl " + acl + " already exists.");
                 }
@@ -141,23 +139,19 @@ final class AclTool {
                 out.println("Adding ACLs for resource `" + resource + "`: ");
                 printEntries(" ", missing, out);
                 out.println();
-                missing.forEach(entry -> added.add(new AclBinding(resource, entry)));
+                await(admin.createAcls(missing.stream()
+                                .map(entry -> new AclBinding(resource, entry))
+                                .toList())
+                        .all());
             }
         });
-        if (!added.isEmpty()) {
-            await(admin.createAcls(added).all());
-        }
     }
 
     private static void remove(
             Admin admin, Map<ResourcePatternFilter, List<AccessControlEntry>> acls, boolean isForced, PrintStream out) {
-        if (isForced) {
-            ConcurrentCalls.forEach(acls.keySet(), resource -> remove(admin, resource, acls.get(resource)));
-            return;
-        }
         LineReader responses = new LineReader(System.in);
         acls.forEach((resource, entries) -> {
-            if (isConfirmed(resource, entries, responses, out)) {
+            if (isForced || isConfirmed(resource, entries, responses, out)) {
                 remove(admin, resource, entries);
             }
         });

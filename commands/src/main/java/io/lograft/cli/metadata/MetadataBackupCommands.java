@@ -16,7 +16,6 @@ import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
-import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.SealedNames;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -324,19 +323,15 @@ final class MetadataBackupCommands {
             AtomicInteger done = new AtomicInteger();
             try (var _ = WaitNotice.of(
                     context.err(), "electing leaders", () -> done.get() + " of " + Amount.of(topics.size(), "topic"))) {
-                List<List<LeaderElection>> elections = ConcurrentCalls.map(topics, topic -> {
-                    List<LeaderElection> ofTopic = admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN);
-                    done.incrementAndGet();
-                    return ofTopic;
-                });
-                for (int at = 0; at < topics.size(); at++) {
-                    for (LeaderElection election : elections.get(at)) {
+                for (String topic : topics) {
+                    for (LeaderElection election : admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN)) {
                         if (election.isHeld()) {
                             elected++;
                         } else if (election.leader() < 0) {
-                            left.add(new TopicPartition(topics.get(at), election.partition()));
+                            left.add(new TopicPartition(topic, election.partition()));
                         }
                     }
+                    done.incrementAndGet();
                 }
             }
             record Resumed(int elected, List<String> offline) {}

@@ -11,7 +11,6 @@ import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.model.Amount;
-import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.ProbeTopicNames;
@@ -125,7 +124,7 @@ final class KafkaImportCommand implements Callable<Integer> {
                 var unused = SupportedVersionCheck.describe(cluster.admin());
             }
             Map<String, String> defaults = retentionDefaults(cluster, report);
-            compare(context, topics, defaults);
+            forEachTopic(context, "comparing with this cluster", topics, topic -> topic.compare(defaults));
             noteSettings(source, topics, report);
             List<String> losses = checkRetention(topics, defaults, report);
             if (isDryRun) {
@@ -141,14 +140,11 @@ final class KafkaImportCommand implements Callable<Integer> {
             if (isDryRun) {
                 return 0;
             }
-            create(context, topics);
+            forEachTopic(context, "creating", topics, topic -> topic.create(replicationFactor));
             write(cluster, topics, report);
             GroupOffsetImporter groups = new GroupOffsetImporter(cluster);
             try (var _ = WaitNotice.of(context.err(), "importing the offsets of the groups")) {
-                ConcurrentCalls.stream(
-                        groups(source, topics).entrySet(),
-                        group -> groups.run(group.getKey(), group.getValue()),
-                        report::group);
+                groups(source, topics).forEach((group, offsets) -> report.group(groups.run(group, offsets)));
             }
             report.print();
             return report.isComplete() ? 0 : 1;
@@ -161,30 +157,20 @@ final class KafkaImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void compare(CliContext context, List<TopicImporter> topics, Map<String, String> defaults)
+    private interface TopicStep {
+        void run(TopicImporter topic) throws IOException, InterruptedException;
+    }
+
+    private static void forEachTopic(CliContext context, String activity, List<TopicImporter> topics, TopicStep step)
             throws IOException, InterruptedException {
         AtomicInteger done = new AtomicInteger();
-        try (var _ = progress(context, "comparing with this cluster", done, topics)) {
+        try (var _ =
+                WaitNotice.of(context.err(), activity, () -> done.get() + " of " + Amount.of(topics.size(), "topic"))) {
             for (TopicImporter topic : topics) {
-                topic.compare(defaults);
+                step.run(topic);
                 done.incrementAndGet();
             }
         }
-    }
-
-    private void create(CliContext context, List<TopicImporter> topics) {
-        AtomicInteger done = new AtomicInteger();
-        try (var _ = progress(context, "creating", done, topics)) {
-            ConcurrentCalls.forEach(topics, topic -> {
-                topic.create(replicationFactor);
-                done.incrementAndGet();
-            });
-        }
-    }
-
-    private static WaitNotice progress(
-            CliContext context, String activity, AtomicInteger done, List<TopicImporter> topics) {
-        return WaitNotice.of(context.err(), activity, () -> done.get() + " of " + Amount.of(topics.size(), "topic"));
     }
 
     private static Map<String, String> retentionDefaults(Lograft cluster, KafkaImportReport report) {

@@ -7,7 +7,6 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.WaitNotice;
 import io.lograft.model.Amount;
-import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.NotUtf8Exception;
 import io.lograft.model.Utf8Text;
 import java.io.IOException;
@@ -16,8 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,37 +66,26 @@ final class ImportUsersCommand extends SecuritySubcommand {
         AtomicInteger done = new AtomicInteger();
         try (var _ = WaitNotice.of(
                 context.err(), "importing", () -> done.get() + " of " + Amount.of(passwords.size(), "user"))) {
-            ConcurrentCalls.stream(
-                    passwords.keySet(),
-                    user -> {
-                        Optional<String> reason = reasonToSkip(user, known, blocked);
-                        if (reason.isEmpty() && !isDryRun) {
-                            access().setPassword(user, passwords.get(user));
-                        }
-                        done.incrementAndGet();
-                        return Map.entry(user, reason);
-                    },
-                    outcome -> outcome.getValue()
-                            .ifPresentOrElse(
-                                    reason -> result.skipped().add(new Skipped(outcome.getKey(), reason)),
-                                    () -> result.added().add(outcome.getKey())));
+            passwords.forEach((user, password) -> {
+                if (known.contains(user)) {
+                    result.skipped().add(new Skipped(user, "has a password already"));
+                } else if (blocked.contains(new BlockedUser(user))) {
+                    result.skipped().add(new Skipped(user, "is blocked"));
+                } else if (isSuperUser(user)) {
+                    result.skipped().add(new Skipped(user, "is a super user here. Use \"lograft security user add\"."));
+                } else {
+                    if (!isDryRun) {
+                        access().setPassword(user, password);
+                    }
+                    result.added().add(user);
+                }
+                done.incrementAndGet();
+            });
         }
         context.print(CliCommandResult.of(result, out -> {
             result.added().forEach(user -> out.println((isDryRun ? "would add: " : "added: ") + user));
             result.skipped().forEach(each -> out.println("skipped: " + each.user() + " " + each.reason()));
         }));
-    }
-
-    private Optional<String> reasonToSkip(String user, Set<String> known, List<BlockedUser> blocked) {
-        if (known.contains(user)) {
-            return Optional.of("has a password already");
-        }
-        if (blocked.contains(new BlockedUser(user))) {
-            return Optional.of("is blocked");
-        }
-        return isSuperUser(user)
-                ? Optional.of("is a super user here. Use \"lograft security user add\".")
-                : Optional.empty();
     }
 
     /**

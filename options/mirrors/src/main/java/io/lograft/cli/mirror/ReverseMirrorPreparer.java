@@ -15,7 +15,6 @@ import io.lograft.client.TopicDescription;
 import io.lograft.metadata.setting.MirroredTopicSettingFilter;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
-import io.lograft.model.ConcurrentCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -139,13 +138,11 @@ final class ReverseMirrorPreparer {
         Set<String> frozen = new HashSet<>();
         // The plan that counts is one made after its topics have stopped growing.
         while (!topics.stream().map(MirrorPlan.Topic::name).allMatch(frozen::contains)) {
-            List<String> writable = topics.stream()
+            topics.stream()
                     .map(MirrorPlan.Topic::name)
                     .filter(frozen::add)
-                    .toList();
-            ConcurrentCalls.forEach(
-                    writable,
-                    name -> admin.alterTopic(name, Map.of(TopicSettingTable.READ_ONLY.topicKey(), "true"), List.of()));
+                    .forEach(name ->
+                            admin.alterTopic(name, Map.of(TopicSettingTable.READ_ONLY.topicKey(), "true"), List.of()));
             replan();
         }
         SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
@@ -173,7 +170,7 @@ final class ReverseMirrorPreparer {
         if (savesRecords) {
             ReverseMirrorCheckpoint.publish(tempFile, file);
         }
-        ConcurrentCalls.forEach(names(ranges), admin::deleteTopic);
+        names(ranges).forEach(admin::deleteTopic);
     }
 
     private void awaitStoppedGroups(PrintStream progress) throws InterruptedException {
