@@ -1,14 +1,13 @@
 package io.lograft.broker.gateway.read;
 
-import io.grpc.Metadata;
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
-import io.grpc.ClientCall;
-import io.grpc.Channel;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** This is broker 1, which is not in sync. No other broker can be reached, so a fetch shows all that it would ask. */
@@ -60,23 +60,26 @@ final class NearestReplicaSourceTest {
         int follower = leader == 2 ? 3 : 2;
         putInRack(1);
         putInRack(follower);
-        BatchSource source = new NearestReplicaSource(cluster, null, BrokerMetrics.NONE, broker -> Optional.of(new SilentChannel()));
+        BatchSource source =
+                new NearestReplicaSource(cluster, null, BrokerMetrics.NONE, broker -> Optional.of(new SilentChannel()));
         AtomicInteger waitCount = new AtomicInteger();
 
         assertThat(source.fetch(request(), () -> {
-            if (waitCount.incrementAndGet() > 1) {
-                return 0;
-            }
-            cluster.fence(follower);
-            return 1;
-        })).isEmpty();
+                    if (waitCount.incrementAndGet() > 1) {
+                        return 0;
+                    }
+                    cluster.fence(follower);
+                    return 1;
+                }))
+                .isEmpty();
 
         assertThat(waitCount).hasValue(1);
         assertThat(askedBrokers()).containsExactly(leader);
     }
 
     private BatchSource.Request request() {
-        PartitionId id = new PartitionId(cluster.image().topic("orders").orElseThrow().id(), 0);
+        PartitionId id =
+                new PartitionId(cluster.image().topic("orders").orElseThrow().id(), 0);
         return new BatchSource.Request(id, 0, Isolation.COMMITTED, 1, Tenant.UNKNOWN);
     }
 
