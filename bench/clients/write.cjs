@@ -1,4 +1,5 @@
 // Prints the seconds in which it writes so many records: write.cjs CLIENT ADDRESS TOPIC RECORDS
+// One more record comes first, so that the time leaves out the connecting.
 
 const [client, address, topic] = process.argv.slice(2);
 const count = Number(process.argv[5]);
@@ -18,6 +19,7 @@ function* messages(from = 0, to = count) {
 
 async function withLograft() {
   const cluster = await require("@lograft/client").connect(address);
+  await cluster.publish({ topic, value });
   await measure(async () => {
     if (client === "publishAll") return cluster.publishAll(messages());
     for (let i = 0; i < count; i += CHUNK)
@@ -36,6 +38,7 @@ async function withKafkaJs() {
     createPartitioner: Partitioners.DefaultPartitioner,
   });
   await producer.connect();
+  await producer.send({ topic, messages: [{ value }] });
   await measure(async () => {
     for (let i = 0; i < count; i += CHUNK) await producer.send({ topic, messages: [...messages(i, i + CHUNK)] });
   });

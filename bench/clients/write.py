@@ -1,4 +1,7 @@
-"""Prints the seconds in which it writes so many records: write.py CLIENT ADDRESS TOPIC RECORDS"""
+"""Prints the seconds in which it writes so many records: write.py CLIENT ADDRESS TOPIC RECORDS
+
+One more record comes first, so that the time leaves out the connecting.
+"""
 
 import asyncio
 import sys
@@ -12,6 +15,8 @@ def with_lograft() -> float:
     import lograft
 
     with lograft.connect(address) as cluster:
+        cluster.publish(topic, VALUE)
+        cluster.flush()
         start = time.monotonic()
         for i in range(count):
             cluster.publish(topic, VALUE, key=str(i))
@@ -23,6 +28,8 @@ async def with_asyncio() -> float:
     import lograft
 
     async with await lograft.aio.connect(address) as cluster:
+        await cluster.send(topic, VALUE)
+        await cluster.flush()
         start = time.monotonic()
         for i in range(count):
             await cluster.send(topic, VALUE, key=str(i))
@@ -37,6 +44,8 @@ def with_confluent() -> float:
     settings = {"bootstrap.servers": address, "enable.idempotence": True, "queue.buffering.max.messages": count}
     # Only failures are reported, which is the cheapest way to learn of them.
     producer = Producer(settings | {"delivery.report.only.error": True, "on_delivery": lambda error, _: failures.append(error)})
+    producer.produce(topic, VALUE)
+    producer.flush()
     start = time.monotonic()
     for i in range(count):
         producer.produce(topic, VALUE, str(i))

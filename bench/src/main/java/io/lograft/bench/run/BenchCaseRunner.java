@@ -97,7 +97,7 @@ public final class BenchCaseRunner {
             return row;
         }
         int seconds = clusters.beginWarmUp().isEmpty() ? ROW_WARM_UP_SECONDS : FIRST_ROW_WARM_UP_SECONDS;
-        double deadline = now() + Math.min(seconds, options.warmUpSecondsMax());
+        double deadline = Double.POSITIVE_INFINITY;
         BenchWarmUp warmUp = new BenchWarmUp(List.of(row), row.contenders());
         List<BenchmarkedSystem> contenders = new ArrayList<>(row.contenders());
         while (!warmUp.nextPass().isEmpty() && now() < deadline) {
@@ -109,6 +109,8 @@ public final class BenchCaseRunner {
                     contenders.remove(trial.system);
                 }
             }
+            // The first pass does not count, because it also creates the row's topics and records.
+            deadline = Math.min(deadline, now() + Math.min(seconds, options.warmUpSecondsMax()));
         }
         return row.with(contenders).withoutWarmUp();
     }

@@ -82,7 +82,8 @@ final class CommandRows {
                     PARTITIONS, Map.of(), name -> MaxThroughputLoad.fill(trial.kafkaClient(), name, VALUES, count));
             List<String> command = switch (tool) {
                 // With its default, librdkafka rests for a second whenever its queue is full.
-                case KCAT -> kcat(trial, topic, "-Ceq", "queued.min.messages=1000000");
+                case KCAT ->
+                    kcat(trial, topic, "-Ceq", "queued.min.messages=10000000", "queued.max.messages.kbytes=2000000");
                 case LOGRAFT -> trial.lograft().lograftCommand("consume", "--from-beginning", "--until-end", topic);
                 case SCRIPT ->
                     script(
@@ -118,8 +119,11 @@ final class CommandRows {
         return command;
     }
 
-    private static List<String> kcat(BenchTrial trial, String topic, String mode, String setting) throws Exception {
-        return List.of("kcat", "-b", trial.brokers().kafkaAddresses(), mode, "-t", topic, "-X", setting);
+    private static List<String> kcat(BenchTrial trial, String topic, String mode, String... settings) throws Exception {
+        return Stream.concat(
+                        Stream.of("kcat", "-b", trial.brokers().kafkaAddresses(), mode, "-t", topic),
+                        Stream.of(settings).flatMap(setting -> Stream.of("-X", setting)))
+                .toList();
     }
 
     /** Runs a line of bash, in which {@code $0} is the word and {@code $@} the command. */

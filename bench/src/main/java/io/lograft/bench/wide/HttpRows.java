@@ -35,13 +35,13 @@ final class HttpRows {
                 own("HTTP, 64 writers of single records", CALLS, single(64))
                         .beside("64 producers", WriteRows.synchronous(64)),
                 own(
-                                "HTTP writes of 500 lines",
+                                "HTTP, 8 writers of 500 lines",
                                 RECORDS,
                                 batches("/records?split=lines", "text/plain", "%2$s\n", "", "%s"))
                         .beside("kcat", CommandRows.produce(200, CommandRows.Tool.KCAT))
                         .needing(OutsideProgram.KCAT),
                 own(
-                                "HTTP writes of 500 records in the REST Proxy's format",
+                                "HTTP, 8 writers of 500 records in the REST Proxy's format",
                                 RECORDS,
                                 batches(
                                         "",
@@ -51,7 +51,8 @@ final class HttpRows {
                                         "{\"records\":[%s]}"))
                         .beside("kcat", CommandRows.produce(200, CommandRows.Tool.KCAT))
                         .needing(OutsideProgram.KCAT),
-                own("HTTP reads of 500 records", RECORDS, HttpRows::read).beside("a consumer", ReadRows::backlog));
+                own("HTTP, 8 readers of 500 records", RECORDS, HttpRows::read)
+                        .beside("one consumer", ReadRows::backlog));
     }
 
     /** Repeats a request on so many connections to a listener, which are spread over the brokers. */

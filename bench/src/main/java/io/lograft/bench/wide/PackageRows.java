@@ -24,6 +24,9 @@ import java.util.Set;
 final class PackageRows {
     private static final Set<String> KAFKA_CLIENTS = Set.of("confluent", "kafkajs");
 
+    /** Each writer sends this many records before its clock starts. */
+    private static final int UNTIMED_RECORDS = 1;
+
     private PackageRows() {}
 
     static List<WideRow> all() {
@@ -68,8 +71,13 @@ final class PackageRows {
                 RowLoads.writing(
                         trial,
                         topic,
-                        () -> measure(
-                                trial, file, client, topic, trial.options().scaled(100_000)));
+                        () -> UNTIMED_RECORDS
+                                + measure(
+                                        trial,
+                                        file,
+                                        client,
+                                        topic,
+                                        trial.options().scaled(100_000)));
             } else {
                 measure(
                         trial,

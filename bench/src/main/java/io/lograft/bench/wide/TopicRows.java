@@ -53,12 +53,14 @@ final class TopicRows {
     /** This is what a test suite does, one topic after the other. */
     private static void churn(BenchTrial trial) throws Exception {
         Admin admin = RowClients.admin(trial);
-        KafkaProducer<byte[], byte[]> producer =
-                RowClients.producer(trial, Map.of("linger.ms", 0, "retry.backoff.ms", 10));
         RowLoads.repeat(trial, () -> {
             String topic = trial.newName();
             admin.createTopics(List.of(new NewTopic(topic, 3, (short) 3))).all().get();
-            producer.send(RowClients.anyRecord(topic)).get();
+            // A producer that knew the deleted topics would create them again with its next request for metadata.
+            try (KafkaProducer<byte[], byte[]> producer =
+                    trial.kafkaClient().producer(Map.of("linger.ms", 0, "retry.backoff.ms", 10))) {
+                producer.send(RowClients.anyRecord(topic)).get();
+            }
             admin.deleteTopics(List.of(topic)).all().get();
         });
     }
