@@ -189,7 +189,7 @@ public final class MemoryPlan {
         return heapBytes / (isForRestarts ? 32 : 128);
     }
 
-    /** Returns the most state with any features. It fits the serial old generation at the JVM's default of two thirds. */
+    /** Returns the most state with any features. The collector needs the remaining third for new objects. */
     long stateBytesMax() {
         return heapBytes / 100 * 64;
     }

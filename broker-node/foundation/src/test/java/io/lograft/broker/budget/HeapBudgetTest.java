@@ -259,7 +259,7 @@ final class HeapBudgetTest {
     }
 
     @Test
-    void stateFitsTheOldGenerationOfTheSerialCollector() {
+    void stateLeavesAThirdOfTheHeapToNewObjects() {
         heap.tick(Set.of());
 
         assertThat(heap.stateBytesMax()).isLessThan(SMALLEST.heapBytes() / 3 * 2);
