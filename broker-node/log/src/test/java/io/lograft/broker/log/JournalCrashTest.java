@@ -24,7 +24,7 @@ final class JournalCrashTest {
     @EnumSource(Loss.class)
     @Tag("slow")
     void everythingFlushedSurvivesAPowerCutAnywhere(Loss loss) throws IOException {
-        assertThat(firstFailure(Fault.POWER_CUT, loss, UnaryOperator.identity()))
+        assertThat(firstFailure(1, Fault.POWER_CUT, loss, UnaryOperator.identity()))
                 .isEmpty();
     }
 
@@ -32,21 +32,26 @@ final class JournalCrashTest {
     @EnumSource(names = {"DISK_FULL", "IO_ERROR"})
     @Tag("slow")
     void everythingFlushedSurvivesAFailedOperationAndAPowerCutAfterIt(Fault fault) throws IOException {
-        assertThat(firstFailure(fault, Loss.SOME, UnaryOperator.identity())).isEmpty();
+        assertThat(firstFailure(1, fault, Loss.SOME, UnaryOperator.identity())).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(JournalMistake.class)
     void aPlantedMistakeIsFound(JournalMistake mistake) throws IOException {
-        assertThat(firstFailure(Fault.POWER_CUT, Loss.ALL, mistake::plantIn))
+        // A mistake may show at one operation only, so the search goes on with those that it has left out.
+        Optional<String> found = Optional.empty();
+        for (int first = 1; first <= STRIDE && found.isEmpty(); first++) {
+            found = firstFailure(first, Fault.POWER_CUT, Loss.ALL, mistake::plantIn);
+        }
+        assertThat(found)
                 .hasValueSatisfying(failure -> assertThat(failure)
                         .containsAnyOf("has all that was flushed", "has only what was written", "damaged"));
     }
 
     /** Lets each operation fail in turn, and describes the first recovery that goes wrong. */
-    private static Optional<String> firstFailure(Fault fault, Loss loss, UnaryOperator<FileStore> edge)
+    private static Optional<String> firstFailure(int first, Fault fault, Loss loss, UnaryOperator<FileStore> edge)
             throws IOException {
-        for (int at = 1; ; at += STRIDE) {
+        for (int at = first; ; at += STRIDE) {
             FaultyFileStore store = new FaultyFileStore();
             store.failAt(at, fault);
             JournalLife life = new JournalLife(edge.apply(store));
