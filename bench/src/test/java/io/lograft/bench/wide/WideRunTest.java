@@ -34,9 +34,9 @@ final class WideRunTest {
 
     @Test
     void aBaselineCheckoutTakesThePlaceOfEveryRival() {
-        assertThat(cases("wide", Map.of("CASES", "^HTTP reads")).getFirst().contenders())
+        assertThat(cases("wide", Map.of("CASES", "^HTTP, 8 readers")).getFirst().contenders())
                 .containsExactly(BenchmarkedSystem.REFERENCE, BenchmarkedSystem.SDK);
-        assertThat(cases("wide", Map.of("CASES", "^HTTP reads", "BASELINE", "../older"))
+        assertThat(cases("wide", Map.of("CASES", "^HTTP, 8 readers", "BASELINE", "../older"))
                         .getFirst()
                         .contenders())
                 .containsExactly(BenchmarkedSystem.BASELINE_SDK, BenchmarkedSystem.SDK);
